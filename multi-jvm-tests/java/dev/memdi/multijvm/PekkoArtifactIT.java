@@ -68,7 +68,11 @@ class PekkoArtifactIT {
 
   @Test
   void nodeRefusesAnOldPekko() throws Exception {
-    assertThat(run("memdi", OLDEST, "pekko.actor.typed.extensions += dev.memdi.pekko.MemdiNode"))
+    assertThat(
+            run(
+                "memdi",
+                OLDEST,
+                "pekko.actor.typed.extensions += dev.memdi.pekko.MemdiNode, memdi.cluster.durability = memory"))
         .contains("the JVM lives after: a memdi node can't run with Pekko " + OLDEST);
     assertThat(application.resolve("libraries"))
         .content()

@@ -3,17 +3,24 @@ package dev.memdi;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.admin.StoredData;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.routing.Administration;
 import dev.memdi.testing.Await;
 import dev.memdi.testkit.MemdiTestKit;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +50,7 @@ class LeaderlessDurabilityTest {
         node ->
             ConfigFactory.parseString(
                 """
-                memdi.node.data = "%s"
+                memdi.node { data = "%s", http.port = 0 }
                 memdi.keyspaces = [
                   { name = default, shards = 1, durability = %s }
                   %s
@@ -62,6 +69,44 @@ class LeaderlessDurabilityTest {
 
   private static List<String> warnings(MemdiTestKit cluster) throws Exception {
     return get(cluster.node(0).clusterAdministration().health(cluster.size())).warnings();
+  }
+
+  /** The README's {@code shop.conf}, with nothing but a directory. */
+  @Test
+  void directoryAloneKeepsAllButTheCacheOverAStop() throws Exception {
+    String shop = Files.readString(Path.of("README.md")).split("```hocon")[1].split("```")[0];
+    Config settings = ConfigFactory.parseString(shop + "memdi.node.data = \"%s\"".formatted(data));
+    try (MemdiTestKit cluster = MemdiTestKit.start(1, settings)) {
+      for (String keyspace : List.of("default", "cache", "carts")) {
+        get(cluster.node(0).keyspace(keyspace).set(KEY, Bytes.utf8("v")));
+      }
+
+      cluster.stop(0);
+      cluster.restart(0);
+
+      assertThat(get(cluster.keyValues(0).get(KEY))).isPresent();
+      assertThat(get(carts(cluster).get(KEY))).isPresent();
+      assertThat(get(cluster.node(0).keyspace("cache").get(KEY))).isEmpty();
+    }
+  }
+
+  @Test
+  void createdKeyspaceInheritsTheDurabilityAndARepeatedCommandKeepsIt() throws Exception {
+    try (MemdiTestKit cluster = start(1, "sync", "");
+        HttpClient http = HttpClient.newHttpClient()) {
+      int port = cluster.httpUri(0).getPort();
+      for (String query : List.of("wishes?", "seen?durability=memory&", "seen?")) {
+        String url = "http://127.0.0.1:%d/cluster/keyspaces/%smode=leaderless";
+        var request =
+            HttpRequest.newBuilder(URI.create(url.formatted(port, query)))
+                .PUT(HttpRequest.BodyPublishers.noBody());
+        var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isLessThan(300);
+      }
+
+      assertThat(cluster.node(0).keyspace("wishes").info().durability()).contains(Durability.SYNC);
+      assertThat(cluster.node(0).keyspace("seen").info().durability()).contains(Durability.MEMORY);
+    }
   }
 
   @Test

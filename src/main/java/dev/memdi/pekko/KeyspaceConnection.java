@@ -65,6 +65,22 @@ final class KeyspaceConnection implements StoreCommands {
     return !system.settings().config().getBoolean(DEFAULTS + ".enabled");
   }
 
+  /**
+   * Returns this connection, for data that must survive a restart. It throws before the node joins
+   * its cluster, so a rolling upgrade can't take this instance for ready and stop the next one.
+   */
+  KeyspaceConnection persistent() {
+    if (node != null && node.isInMemoryByDefault(keyspace)) {
+      throw new ConfigurationException(
+          ("keyspace %s would lose its events and states at a restart, because the memdi node has"
+                  + " no directory. Set memdi.node.data = DIRECTORY, or accept the loss with"
+                  + " memdi.cluster.durability = memory. A cluster that already runs in memory"
+                  + " needs the latter")
+              .formatted(keyspace));
+    }
+    return this;
+  }
+
   boolean isEmbedded() {
     return node != null;
   }
@@ -127,13 +143,14 @@ final class KeyspaceConnection implements StoreCommands {
     return known;
   }
 
+  /** The configuration of a separate cluster is unknown, so its memory may not be a choice. */
   private void warn(KeyspaceInfo info) {
-    if (SharedClients.get(system).isFirstUseOf(url, keyspace)
+    if (node == null
+        && SharedClients.get(system).isFirstUseOf(url, keyspace)
         && info.durability().equals(Optional.of(Durability.MEMORY))) {
       LOG.warn(
           "keyspace {} is only in memory, so its events and states are lost if a majority of its"
-              + " nodes stops. For production, set memdi.cluster.durability = sync and"
-              + " memdi.node.data",
+              + " nodes stops. For production, use a keyspace on disk",
           keyspace);
     }
   }

@@ -54,7 +54,7 @@ public final class MemdiDurableStateStore
   private final StoredFormat format;
 
   public MemdiDurableStateStore(ExtendedActorSystem system, Config config) {
-    connection = new KeyspaceConnection(Adapter.toTyped(system), config);
+    connection = new KeyspaceConnection(Adapter.toTyped(system), config).persistent();
     format = StoredFormat.of(system);
   }
 

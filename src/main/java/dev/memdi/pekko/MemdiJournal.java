@@ -38,7 +38,7 @@ public final class MemdiJournal extends AsyncWriteJournal {
   private final Map<String, CompletionStage<?>> inFlight = new ConcurrentHashMap<>();
 
   public MemdiJournal(Config config) {
-    connection = new KeyspaceConnection(system, config);
+    connection = new KeyspaceConnection(system, config).persistent();
     ActorRef self = self();
     log = new EventLog(connection, connection.keys, send -> self.tell(new Send(send), self));
   }

@@ -24,7 +24,7 @@ public final class MemdiSnapshotStore extends SnapshotStore {
   private final KeyspaceConnection connection;
 
   public MemdiSnapshotStore(Config config) {
-    connection = new KeyspaceConnection(Adapter.toTyped(context().system()), config);
+    connection = new KeyspaceConnection(Adapter.toTyped(context().system()), config).persistent();
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.memdi.pekko;
 
 import dev.memdi.KeyValues;
 import dev.memdi.Memdi;
+import dev.memdi.config.Durabilities;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -47,6 +48,11 @@ final class NodeOfSystem implements OwnNode {
         .thenApply(status -> {
           throw new IllegalStateException("the memdi node is not ready: " + status.readiness());
         });
+  }
+
+  @Override
+  public boolean isInMemoryByDefault(String keyspace) {
+    return Durabilities.isInMemoryByDefault(system.settings().config(), keyspace);
   }
 
   @Override

@@ -18,6 +18,9 @@ interface OwnNode {
 
   CompletionStage<Boolean> isReady();
 
+  /** Whether the keyspace is in memory only because the node has no directory. Starts no node. */
+  boolean isInMemoryByDefault(String keyspace);
+
   /** Starts no node. Throws {@link ConfigurationException} if the system can't have one. */
   static OwnNode of(ActorSystem<?> system) {
     if (isDisabled(system)) {

@@ -65,7 +65,7 @@ final class ProjectionRun<O, E> implements RunningProjection, RunningProjectionM
   private volatile boolean isStopped;
 
   ProjectionRun(ProjectionPlan<O, E> plan, StatusObserver<E> observer, ActorSystem<?> system) {
-    KeyspaceConnection connection = KeyspaceConnection.of(system, "memdi-projection");
+    KeyspaceConnection connection = KeyspaceConnection.of(system, "memdi-projection").persistent();
     this.plan = plan;
     this.id = plan.id();
     this.observer = observer;

@@ -37,7 +37,7 @@ public final class SetupCheck extends ExtensionId<Extension> {
           && !KeyspaceConnection.isDisabled(system)
           && config.hasPath(plugin + ".class")
           && config.getString(plugin + ".class").startsWith(getClass().getPackageName())) {
-        check(system, plugin, KeyspaceConnection.of(system, plugin));
+        check(system, plugin, KeyspaceConnection.of(system, plugin).persistent());
       }
     }
     return new Extension() {};

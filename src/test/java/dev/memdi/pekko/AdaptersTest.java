@@ -33,10 +33,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
@@ -60,6 +62,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AdaptersTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration LEASE = Duration.ofSeconds(6);
+  private static final String NO_CHOICE =
+      Applications.OWN_NODE.replace(", durability = memory", "");
   private static final String NO_PLUGINS =
       """
       pekko.persistence { journal.plugin = "", snapshot-store.plugin = "", state.plugin = "" }
@@ -205,6 +209,43 @@ class AdaptersTest {
 
     assertThatThrownBy(() -> start(NO_PLUGINS + plugin))
         .hasMessageContaining("pekko.actor.typed.extensions += \"dev.memdi.pekko.MemdiNode\"");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"journal", "snapshot-store", "state"})
+  void pluginRefusesANodeThatIsInMemoryOnlyByDefault(String kind) {
+    String plugin = "pekko.persistence.%s.plugin = memdi-cluster-%s".formatted(kind, kind);
+
+    assertThatThrownBy(() -> start(NO_CHOICE + NO_PLUGINS + plugin))
+        .hasMessageContainingAll("memdi.node.data = ", "memdi.cluster.durability = memory");
+  }
+
+  @Test
+  void nodeWithoutADirectoryServesKeysButNoPluginThatIsLoadedLater() {
+    var system = start(NO_CHOICE + NO_PLUGINS);
+    await(Memdi.get(system).whenReady());
+
+    assertThat(Memdi.get(system).keyValues().texts().increment("n", 1)).isEqualTo(1);
+    assertThatThrownBy(() ->
+            new MemdiDurableStateStore(
+                (ExtendedActorSystem) system.classicSystem(), ConfigFactory.empty()))
+        .hasMessageContaining("memdi.cluster.durability = memory");
+  }
+
+  @Test
+  void directoryAloneKeepsEventsOverARestart(@TempDir Path folder) {
+    for (String expected : List.of("a ", "a a ")) {
+      var system = start(NO_CHOICE + "memdi.node.data = \"%s\"".formatted(folder));
+      await(Memdi.get(system).whenReady());
+      TestProbe<String> probe = TestProbe.create(system);
+
+      system
+          .systemActorOf(Notebook.create("n"), "notebook", Props.empty())
+          .tell(new Notebook.Write(List.of("a"), probe.getRef()));
+
+      probe.expectMessage(TIMEOUT, expected);
+      Applications.stop(system);
+    }
   }
 
   @Test

@@ -11,7 +11,7 @@ final class Applications {
   static final String OWN_NODE =
       """
       pekko.actor.typed.extensions += "dev.memdi.pekko.MemdiNode"
-      memdi.cluster { port = 0, expect = 1, shards = 2 }
+      memdi.cluster { port = 0, expect = 1, shards = 2, durability = memory }
       memdi.node { name = own, http.enabled = off }
       """;
 

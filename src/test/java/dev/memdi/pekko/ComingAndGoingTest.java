@@ -32,7 +32,7 @@ class ComingAndGoingTest {
             """
             pekko.actor.typed.extensions += "dev.memdi.pekko.MemdiNode"
             memdi.node { name = n%d, http.enabled = off, drain-on-stop = 1m30s }
-            memdi.cluster { port = %d, shards = 1, seeds = ["127.0.0.1:%d"] }
+            memdi.cluster { port = %d, shards = 1, durability = memory, seeds = ["127.0.0.1:%d"] }
             memdi.placement.report-interval = 1s
             """
                 .formatted(n, ports.get(n), ports.getFirst()));

@@ -105,8 +105,8 @@ public final class DataClaim {
     if (!settings.node().holdsData() && isClaimed(settings)) {
       refuse(
           ("%s holds data, but memdi.node.holds-data is off. Drain it first: start the node with"
-                  + " holds-data = on, and run memdi drain %s --wait. Then start it without that"
-                  + " directory")
+                  + " holds-data = on, and run memdi drain %s --wait. Then move that directory"
+                  + " away")
               .formatted(settings.node().storage().data(), settings.node().name()));
     }
   }
