@@ -31,8 +31,14 @@ def wait(what, condition, seconds=120):
 EIGHT_SHARDS = ["--set", "memdi.cluster.shards=8"]  # for work that needs keys in different shards
 
 
+def stored(options):
+    """These options of a node, which is in memory unless they have a --data."""
+    on_disk = any(option.split("=")[0] == "--data" for option in options)
+    return list(options) if on_disk else ["--durability", "memory", *options]
+
+
 class Node:
-    """A process of ./memdi node with default settings and more; what it says goes to the file log."""
+    """A process of ./memdi node, in memory unless `more` has a --data. Its output goes to the file log."""
     own_session = False
 
     def __init__(self, number, base_http_port, base_cluster_port, log=os.devnull, more=(), login=OPEN, root=ROOT):
@@ -41,7 +47,7 @@ class Node:
         self.command = [os.path.join(root, "memdi"), "node", "--name", self.name,
                         "--http", "127.0.0.1:%d" % self.http,
                         "--cluster", "127.0.0.1:%d" % (base_cluster_port + number),
-                        "--seeds", seeds, *login.options, *more]
+                        "--seeds", seeds, *login.options, *stored(more)]
         self.start()
 
     def start(self):

@@ -76,7 +76,7 @@ class Cluster:
             sys.exit("./memdi local ended")
 
     def fill(self, keys):
-        post(self.nodes[0].http, "/cluster/keyspaces/carts?mode=leaderless", "", "PUT")
+        post(self.nodes[0].http, "/cluster/keyspaces/carts?mode=leaderless&durability=memory", "", "PUT")
         wait("the keyspace", lambda: all(b'"carts"' in get(n.http, "/cluster/keyspaces")[1] for n in self.nodes))
         load(self.nodes[0], keys, VALUE, "all")
 

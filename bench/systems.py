@@ -1,7 +1,7 @@
 """memdi and its peers, three nodes of each on this machine, as processes that can be stopped and stand still."""
 import http.client, json, os, signal, socket, subprocess, time
 
-from cluster import ROOT, Node, get, wait, whole
+from cluster import ROOT, Node, get, stored, wait, whole
 
 VALUE = "v" * 100
 
@@ -67,7 +67,7 @@ class OneMemdi:
         self.command = [
             os.path.join(root, "memdi"), "node", "--name", self.node, "--http", "127.0.0.1:%d" % self.port,
             "--resp", "127.0.0.1:%d" % self.resp, "--cluster", self.address, "--seeds", (joins or self).address,
-            "--set", "memdi.cluster.expect=1", "--set", "memdi.cluster.replicas=1", *more]
+            "--set", "memdi.cluster.expect=1", "--set", "memdi.cluster.replicas=1", *stored(more)]
         self.environment = dict(os.environ)
         if heap:
             self.environment["MEMDI_JAVA_OPTS"] = os.environ.get("MEMDI_JAVA_OPTS", "") + " -Xmx%dm" % heap

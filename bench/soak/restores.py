@@ -28,7 +28,7 @@ def restored(deployment, when):
     """Returns a new node that has the archive's point of that time, and the point's own time."""
     node = Process(deployment, "restored", [MEMDI, "node", "--http", "127.0.0.1:%d" % HTTP,
                                             "--resp", "127.0.0.1:%d" % RESP, "--set=memdi.cluster.expect=1",
-                                            "--set=memdi.cluster.replicas=1"])
+                                            "--set=memdi.cluster.replicas=1", "--durability=memory"])
     deployment.wait("a new node", lambda: Redis("127.0.0.1", RESP).call("DBSIZE") == 0)
     restore = Process(deployment, "restore-" + when,
                       [MEMDI, "restore", deployment.archive, "--time", when, "--at", "http://127.0.0.1:%d" % HTTP],
