@@ -1,9 +1,11 @@
 package dev.memdi.cli.local;
 
+import dev.memdi.access.Secrets;
 import dev.memdi.api.Durability;
 import dev.memdi.cli.client.Subcommand;
 import dev.memdi.cli.server.ConfigFile;
 import dev.memdi.cli.server.NodeOptions;
+import dev.memdi.config.DurableFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -101,13 +103,13 @@ public final class LocalCommand extends Subcommand {
       names = "--data",
       paramLabel = "DIR",
       description =
-          "Directory for the nodes' data, with a subdirectory for each node. The next start loads"
-              + " it again (default: ${DEFAULT-VALUE}).")
+          "Directory for the nodes' secret and data, with a subdirectory for each node. The next"
+              + " start loads it again (default: ${DEFAULT-VALUE}).")
   private Path data = Path.of("data");
 
   @Option(
       names = "--in-memory",
-      description = "Keep nothing on disk. Faster, but all data is lost when the cluster stops.")
+      description = "Keep no data on disk. Faster, but all data is lost when the cluster stops.")
   private boolean inMemory;
 
   @Option(
@@ -180,6 +182,7 @@ public final class LocalCommand extends Subcommand {
       return 1;
     }
     Files.createDirectories(logs);
+    createData();
     Optional<LocalSecurity> security =
         secure
             ? Optional.of(
@@ -191,6 +194,19 @@ public final class LocalCommand extends Subcommand {
   /** Checks the file here, so that an error is not reported only in the log of each node. */
   private List<String> warnings(Path file) {
     return NodeOptions.asUsageError(spec, () -> ConfigFile.warnings(file, ConfigFile.read(file)));
+  }
+
+  /** Even without users the nodes get a secret, because users can be added at run time. */
+  void createData() throws IOException {
+    DurableFile.createPrivateDirectory(data);
+    if (!secure && !Files.exists(secretFile())) {
+      DurableFile.replace(secretFile(), Secrets.generate() + "\n");
+    }
+  }
+
+  /** A node that is started by hand finds this file beside its data directory. */
+  private Path secretFile() {
+    return data.resolve("cluster-secret");
   }
 
   private Path accessFiles() {
@@ -310,6 +326,10 @@ public final class LocalCommand extends Subcommand {
     engine.ifPresent(chosen -> options.addAll(List.of("--engine", chosen)));
     if (secure) {
       options.addAll(new LocalSecurity(accessFiles()).options(name));
+    } else {
+      // All nodes start at once, so they can switch over if they have run without a secret.
+      options.addAll(List.of("--secret-file", secretFile().toString()));
+      options.addAll(List.of("--set", "memdi.cluster.authentication=on"));
     }
     config.ifPresent(file -> options.addAll(List.of("--config", file.toString())));
     settings.forEach(set -> options.addAll(List.of("--set", set.key() + "=" + set.value())));

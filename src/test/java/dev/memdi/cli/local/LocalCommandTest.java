@@ -7,7 +7,9 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,7 +60,8 @@ class LocalCommandTest {
             "memdi node --name node-2 --http 127.0.0.1:3002 --resp 127.0.0.1:6382"
                 + " --resp-replica 127.0.0.1:8382"
                 + " --grpc 127.0.0.1:7382 --cluster 127.0.0.1:25522 --seeds"
-                + " 127.0.0.1:25521,127.0.0.1:25522,127.0.0.1:25523 --data data/node-2");
+                + " 127.0.0.1:25521,127.0.0.1:25522,127.0.0.1:25523 --data data/node-2"
+                + " --secret-file data/cluster-secret --set memdi.cluster.authentication=on");
     assertThat(nodes.get(1).log()).isEqualTo(Path.of("logs", "node-2.log"));
   }
 
@@ -84,7 +87,30 @@ class LocalCommandTest {
                 + " --resp-replica 127.0.0.1:9002"
                 + " --grpc 127.0.0.1:8002 --cluster 127.0.0.1:6002 --seeds"
                 + " 127.0.0.1:6001,127.0.0.1:6002 --set memdi.cluster.expect=2"
-                + " --data d/node-2 --config 'a b.conf' --set memdi.raft.lease=200ms");
+                + " --data d/node-2 --secret-file d/cluster-secret"
+                + " --set memdi.cluster.authentication=on"
+                + " --config 'a b.conf' --set memdi.raft.lease=200ms");
+  }
+
+  @Test
+  void firstStartCreatesASecretThatOnlyItsOwnerReads() throws Exception {
+    Path data = directory.resolve("data");
+    Path file = data.resolve("cluster-secret");
+    LocalCommand command = parsed("--in-memory", "--data=" + data);
+
+    command.createData();
+    String secret = Files.readString(file);
+    command.createData();
+
+    assertThat(file).hasContent(secret);
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+        .isEqualTo("rw-------");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(data)))
+        .isEqualTo("rwx------");
+    assertThat(command.plan().getFirst().commandLine("memdi"))
+        .contains("--secret-file " + file)
+        .doesNotContain(secret.strip());
+    assertThat(plan("--secure").getFirst().options()).doesNotContain("--secret-file");
   }
 
   @Test
@@ -111,7 +137,7 @@ class LocalCommandTest {
     assertThat(plan("-n1", "--set=memdi.cluster.expect=3").getFirst().options())
         .contains("memdi.cluster.expect=3")
         .doesNotContain("memdi.cluster.expect=1");
-    assertThat(plan("-n5").getFirst().options()).doesNotContain("--set");
+    assertThat(plan("-n5").getFirst().options()).noneMatch(one -> one.contains("expect"));
   }
 
   @Test
@@ -153,9 +179,13 @@ class LocalCommandTest {
   }
 
   private static List<LocalNode> plan(String... options) {
+    return parsed(options).plan();
+  }
+
+  private static LocalCommand parsed(String... options) {
     LocalCommand command = new LocalCommand(LocalCommandTest.class);
     new CommandLine(command).parseArgs(options);
-    return command.plan();
+    return command;
   }
 
   private String refuse(int exitCode, String... options) {
