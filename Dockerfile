@@ -24,8 +24,8 @@ COPY conf/container.conf conf/container-start conf/container-health conf/jvm.opt
 # It fits this JVM, these options and these files only; the JVM passes over one that does
 # not fit, or is not there. conf/jvm.options keeps machine code out of it, so it fits any CPU.
 RUN java @conf/jvm.options -XX:AOTCacheOutput=memdi.aot -cp memdi.jar dev.memdi.Main rehearse || rm -f memdi.aot
-# /access is for users that several nodes share.
-RUN mkdir /data /access && chown memdi /data /access
+# /access is for the users and the cluster's secret, if several nodes share them.
+RUN mkdir -m 700 /data /access && chown memdi /data /access
 VOLUME /data
 USER memdi
 

@@ -23,8 +23,10 @@ x-environment: &environment
   MEMDI_SEED_2: memdi-2:25521
   MEMDI_SEED_3: memdi-3:25521
   MEMDI_SENTINEL: "on"
-  # All nodes have the same users.
+  # All nodes have the same users, and prove to each other the secret in /access/cluster-secret.
   MEMDI_USERS_FILE: /access/users.conf
+  # If 0.6.0 has used the volumes, remove the # below, and run: docker compose stop && docker compose up --wait
+  #MEMDI_CLUSTER_AUTHENTICATION: "on"
   # Each of the three may take a quarter of the machine's memory for its heap. Where a container has the
   # machine to itself, it takes 70 %.
   JDK_JAVA_OPTIONS: -XX:MaxRAMPercentage=25

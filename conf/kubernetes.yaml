@@ -12,8 +12,8 @@
 #
 # Rendered from the chart in conf/helm by src/packaging/render-manifests.
 ---
-# Nodes trust every process that reaches their other ports, so only memdi's pods may connect. This needs a
-# network plugin that enforces policies, such as Calico or Cilium. Otherwise, encrypt: see docs/tls.md.
+# Only memdi's pods may connect to the ports between nodes. This needs a network plugin that enforces
+# policies, such as Calico or Cilium.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -146,6 +146,13 @@ spec:
                 secretKeyRef:
                   name: "memdi-admin"
                   key: secret
+            # Without this Secret, a node derives the cluster's secret from that of admin, at its first start.
+            - name: MEMDI_CLUSTER_SECRET
+              valueFrom:
+                secretKeyRef:
+                  name: "memdi-cluster"
+                  key: secret
+                  optional: true
             # Other pods cannot resolve the pod's plain name (its HOSTNAME).
             - name: MEMDI_CLUSTER_HOST
               value: $(MEMDI_NODE_NAME).memdi

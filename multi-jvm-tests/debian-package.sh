@@ -67,7 +67,10 @@ dpkg --force-confold -i /memdi.deb
 [ ! -e "$cache" ] || fail "there is a start cache without a Java"
 ! asked 'start' && [ ! -L "$enabled" ] || fail "the service starts before it is configured"
 [ "$(stat -c '%U %a' "$root/usr/share/memdi/memdi.jar")" = "root 644" ] || fail "who may write memdi.jar?"
-[ "$(chroot "$root" stat -c '%U %a' /var/lib/memdi)" = "memdi 750" ] || fail "whose is /var/lib/memdi?"
+[ "$(chroot "$root" stat -c '%U %a' /var/lib/memdi)" = "memdi 700" ] || fail "whose is /var/lib/memdi?"
+[ "$(chroot "$root" stat -c '%U %a' /etc/memdi/cluster-secret)" = "memdi 600" ] || fail "who may read the secret?"
+secret=$(cat "$root/etc/memdi/cluster-secret")
+[ ${#secret} -ge 43 ] || fail "the secret is short"
 if chroot "$root" sh -c 'command -v systemd-analyze' >/dev/null; then
   complaints=$(chroot "$root" systemd-analyze verify /usr/lib/systemd/system/memdi.service 2>&1 | grep memdi || true)
   [ -z "$complaints" ] || fail "$complaints"
@@ -120,6 +123,7 @@ say "upgrade with a real Java"
 use_java "$java_home"
 dpkg -i /memdi.deb
 asked '^try-restart memdi.service' || fail "the node runs on with the old version"
+[ "$(cat "$root/etc/memdi/cluster-secret")" = "$secret" ] || fail "an upgrade replaces the secret"
 [ "$(stat -c '%U %a' "$cache")" = "root 644" ] || fail "who may write the start cache?"
 # AOTMode=on ends a JVM whose start cache does not fit.
 chroot "$root" env "MEMDI_JAVA_HOME=$java_home" MEMDI_JAVA_OPTS=-XX:AOTMode=on memdi --version ||
@@ -162,6 +166,6 @@ stop
 say "purge"
 dpkg --purge memdi
 [ ! -L "$enabled" ] || fail "the service is still enabled"
-[ ! -e "$root/usr/share/memdi" ] && [ ! -e "$root/etc/memdi/memdi.conf" ] || fail "something stays"
+[ ! -e "$root/usr/share/memdi" ] && [ ! -e "$root/etc/memdi" ] || fail "something stays"
 [ -n "$(ls "$root/var/lib/memdi")" ] || fail "the data is gone"
 say "done"

@@ -35,6 +35,9 @@ tls:
   secretName: ""
   issuerRef: {}
   dnsNames: []
+cluster:
+  secretName: ""
+  authentication: auto
 users:
   adminSecretName: ""
   fileSecretName: ""

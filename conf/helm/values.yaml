@@ -71,6 +71,15 @@ tls:
   # Further names for that certificate.
   dnsNames: []
 
+# Without TLS, the nodes prove a shared secret to each other.
+cluster:
+  # A Secret with the key "secret". Empty: RELEASE-cluster if it exists. Otherwise each node derives the secret
+  # from that of admin, and keeps it on its volume. A change needs a restart of all pods at once.
+  secretName: ""
+  # auto: unless the volumes are from a cluster without a secret, such as one of 0.6.0. "on": always. "off": never.
+  # A change needs a restart of all pods at once.
+  authentication: auto
+
 users:
   # A Secret with the key "secret", for the user admin. Empty: RELEASE-admin.
   adminSecretName: ""

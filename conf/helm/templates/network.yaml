@@ -40,8 +40,8 @@ spec:
       port: 50051
 {{- if .Values.networkPolicy.enabled }}
 ---
-# Nodes trust every process that reaches their other ports, so only memdi's pods may connect. This needs a
-# network plugin that enforces policies, such as Calico or Cilium. Otherwise, encrypt: see docs/tls.md.
+# Only memdi's pods may connect to the ports between nodes. This needs a network plugin that enforces
+# policies, such as Calico or Cilium.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

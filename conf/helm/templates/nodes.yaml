@@ -88,12 +88,26 @@ spec:
               value: /etc/memdi/users/users.conf
             - name: MEMDI_CREATE_ADMIN
               value: "off"
-            {{- else }}
+            # The directory of that file is read-only.
+            - name: MEMDI_CLUSTER_SECRET_FILE
+              value: /data/access/cluster-secret
+            {{- end }}
             - name: MEMDI_ADMIN_SECRET
               valueFrom:
                 secretKeyRef:
                   name: {{ include "memdi.adminSecret" . | quote }}
                   key: secret
+            # Without this Secret, a node derives the cluster's secret from that of admin, at its first start.
+            - name: MEMDI_CLUSTER_SECRET
+              valueFrom:
+                secretKeyRef:
+                  name: {{ .Values.cluster.secretName | default (print $name "-cluster") | quote }}
+                  key: secret
+                  optional: {{ empty .Values.cluster.secretName }}
+            {{- $authentication := toString .Values.cluster.authentication }}
+            {{- if ne $authentication "auto" }}
+            - name: MEMDI_CLUSTER_AUTHENTICATION
+              value: {{ has $authentication (list "on" "true") | ternary "on" "off" | quote }}
             {{- end }}
             # Other pods cannot resolve the pod's plain name (its HOSTNAME).
             - name: MEMDI_CLUSTER_HOST

@@ -161,6 +161,47 @@ class HelmValuesIT {
     assertThat(run(TEMPLATE + CHART + " --set archive.keep=6m", 1)).contains("keep");
   }
 
+  /** A secret that the chart generated would change whenever Argo CD renders it. */
+  @Test
+  void nodesTakeTheirSecretFromExistingSecrets() throws Exception {
+    String own = "/MEMDI_CLUSTER_SECRET/valueFrom/secretKeyRef";
+    assertThat(variables("").at(own))
+        .hasToString("{\"name\":\"shop-cluster\",\"key\":\"secret\",\"optional\":true}");
+    assertThat(variables(" -f " + ALL_OPTIONS).at(own))
+        .hasToString("{\"name\":\"nodes\",\"key\":\"secret\",\"optional\":false}");
+
+    JsonNode withUserFile = variables(" --set users.fileSecretName=users");
+    assertThat(withUserFile.at("/MEMDI_ADMIN_SECRET/valueFrom/secretKeyRef/name").asText())
+        .isEqualTo("shop-admin");
+    assertThat(withUserFile.at("/MEMDI_CLUSTER_SECRET_FILE/value").asText())
+        .as("the same file as without that value")
+        .isEqualTo("/data/access/cluster-secret");
+  }
+
+  /** By default an upgrade must not switch, because its pods restart one at a time. */
+  @Test
+  void authenticationIsSwitchedOnlyOnRequest() throws Exception {
+    String value = "/MEMDI_CLUSTER_AUTHENTICATION/value";
+    assertThat(variables("").at(value).isMissingNode()).isTrue();
+    for (String word : List.of("on", "off")) {
+      Path unquoted = write("values.yaml", "cluster: {authentication: %s}".formatted(word));
+      assertThat(variables(" -f " + unquoted).at(value).asText()).isEqualTo(word);
+      assertThat(variables(" --set cluster.authentication=" + word).at(value).asText())
+          .isEqualTo(word);
+    }
+    assertThat(run(TEMPLATE + CHART + " --set cluster.authentication=always", 1))
+        .contains("authentication");
+  }
+
+  /** The nodes' variables by their names. */
+  private static JsonNode variables(String options) throws InterruptedException, IOException {
+    ObjectNode byName = JSON.createObjectNode();
+    for (JsonNode variable : render(CHART + options).get("StatefulSet/shop").at(NODE + "/env")) {
+      byName.set(variable.path("name").asText(), variable);
+    }
+    return byName;
+  }
+
   @Test
   void replicaPortIsOpenUnlessClientsCouldNotReachIt() throws Exception {
     String advertise = "env[0].name=MEMDI_RESP_ADVERTISE,env[0].value=lb:6379";

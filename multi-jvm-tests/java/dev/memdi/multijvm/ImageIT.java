@@ -62,6 +62,9 @@ class ImageIT {
         .contains(first.exec("sh", "-c", "cd lib && echo *.jar").split(" ", -1));
     assertThat(redis(first, "ping")).startsWith("NOAUTH");
     secret = first.exec("cat", "/access/admin-secret");
+    for (ComposeService node : nodes) {
+      assertThat(node.exec("sh", "-c", "echo /data/had-*")).contains("had-secret");
+    }
     write(first, "before");
     first.exec(memdi("keyspace", "create", "cold", "--engine=rocksdb", "--shards=1"));
     Await.success("a write to RocksDB", () -> http(first, "/kv/a?keyspace=cold", "-XPUT", "-dice"));

@@ -93,6 +93,7 @@ class KubernetesIT {
     for (Pod pod : pods) {
       assertThat(status(pod, "")).as("without a user").isEqualTo(401);
       assertThat(status(pod, "admin:" + SECRET)).isEqualTo(200);
+      assertThat(folder.resolve(pod.name()).resolve("had-secret")).exists();
     }
   }
 
@@ -146,6 +147,9 @@ class KubernetesIT {
     process.command().addAll(List.of("--set", "memdi.cluster.port=" + port));
     Map<String, String> environment = process.environment();
     for (JsonNode variable : container.path("env")) {
+      if (variable.at("/valueFrom/secretKeyRef/optional").asBoolean()) {
+        continue; // the manifest's instructions create no such Secret
+      }
       boolean isName =
           variable.at("/valueFrom/fieldRef/fieldPath").asText().equals("metadata.name");
       boolean isSecret = variable.at("/valueFrom/secretKeyRef/name").asText().equals("memdi-admin");

@@ -16,6 +16,8 @@ import dev.memdi.api.NodeId;
 import dev.memdi.cluster.NodeRole;
 import dev.memdi.cluster.PortRole;
 import dev.memdi.config.AccessSettings;
+import dev.memdi.config.SecretSettings;
+import dev.memdi.config.SecretSettings.Authentication;
 import dev.memdi.config.Settings;
 import java.io.File;
 import java.io.IOException;
@@ -143,6 +145,17 @@ class ContainerTest {
     assertThat(access(Map.of()).file()).isEqualTo("/data/access/users.conf");
     assertThat(access(Map.of("MEMDI_CREATE_ADMIN", "off", "MEMDI_USERS_FILE", "")).isLimited())
         .isFalse();
+    assertThat(access(Map.of("MEMDI_ANONYMOUS", "admin")).anonymous()).isEqualTo("admin");
+  }
+
+  /** The variables are unset in an upgrade, whose nodes restart one at a time. */
+  @Test
+  void variablesChooseTheSecretOfTheNodes() {
+    assertThat(settings(Map.of()).secret()).isEqualTo(new SecretSettings(Authentication.AUTO, ""));
+    var chosen =
+        Map.of("MEMDI_CLUSTER_AUTHENTICATION", "on", "MEMDI_CLUSTER_SECRET_FILE", "/run/s");
+    assertThat(settings(chosen).secret())
+        .isEqualTo(new SecretSettings(Authentication.ON, "/run/s"));
   }
 
   /** Docker's store may refuse an image that is built several times at once. */

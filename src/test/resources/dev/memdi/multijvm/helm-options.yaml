@@ -9,6 +9,7 @@ affinity: &affinity
 extraVolumes: &volumes [{name: extra, emptyDir: {}}]
 extraVolumeMounts: &mounts [{name: extra, mountPath: /extra}]
 tls: {secretName: tls}
+cluster: {secretName: nodes, authentication: on}
 archive:
   keep: 30d
   every: 1min
