@@ -84,7 +84,7 @@ def main():
 
     nodes = [Node(i, args.base_http_port, args.base_cluster_port, log="%s/n%d.log" % (logs, i), root=args.root,
                   more=["--data", "%s/%d" % (data.name, i), "--resp", "127.0.0.1:%d" % ports[i], *EIGHT_SHARDS]
-                  + ([] if args.no_redeliver else ["--redeliver"])) for i in range(3)]
+                  + (["--no-redeliver"] if args.no_redeliver else [])) for i in range(3)]
     sidekiq, jobs = None, 0
     try:
         wait("the cluster to be whole", lambda: whole(nodes), 300)

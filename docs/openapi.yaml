@@ -3092,7 +3092,7 @@ components:
               durability: {type: string, enum: [memory, async, sync]}
               engine: {type: string, description: The storage engine on this node; missing for memory}
               eviction: {type: string, description: "The eviction policy, such as allkeys-lru; missing for noeviction, unless that was set at run time"}
-              redeliver: {type: string, enum: ["on", "off"], description: "Missing for off, unless that was set at run time"}
+              redeliver: {type: string, enum: ["on", "off"], description: "Missing for a leaderless keyspace"}
               state: {type: string, enum: [frozen, partly-frozen, paused, writes-paused], description: "Missing if it serves all requests, or if no replica answers"}
               onMajorityLoss: {type: string, enum: [wait, continue]}
               ack: {type: string, enum: [one, leader, quorum, disk, all], description: The default for requests}

@@ -119,7 +119,7 @@ class Node(Process):
         self.machine, self.host, self.data = machine, machine.host, deployment.path(name)
         certificate = deployment.path("certs", "host-%d" % HOSTS.index(self.host))
         super().__init__(deployment, name, [
-            *machine.enter, MEMDI, "node", "--name", name, "--data", self.data, "--redeliver",
+            *machine.enter, MEMDI, "node", "--name", name, "--data", self.data,
             "--http", "%s:%d" % (self.host, HTTP), "--resp", "%s:%d" % (self.host, RESP),
             "--sentinel", "%s:%d" % (self.host, SENTINEL), "--cluster", "%s:%d" % (self.host, CLUSTER),
             "--seeds", ",".join("%s:%d" % (host, CLUSTER) for host in HOSTS[:3]),

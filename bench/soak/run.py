@@ -3,7 +3,7 @@
 
     bench/soak/run.py [--seed N] [--minutes 60] [--folder FOLDER]
 
-Three nodes on disk have TLS, users and --redeliver, and otherwise their default settings. The archiver runs beside
+Three nodes on disk have TLS and users, and otherwise their default settings. The archiver runs beside
 them. Sidekiq finds the nodes by Sentinel, and BullMQ through conf/haproxy.cfg. Transfers and a cache take both ways.
 The seed chooses the order of the faults and their lengths. Victims also depend on which node is the primary.
 Before a fault, the keyspace begins to go to 8, 3 or 1 shards in turn, if its last old shards are dropped.

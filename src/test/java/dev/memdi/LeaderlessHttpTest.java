@@ -179,7 +179,7 @@ class LeaderlessHttpTest {
   void listOfKeyspacesHasItsModeAndSize() throws Exception {
     assertThat(send("PUT", "/kv/size?keyspace=sizes", "123").statusCode()).isEqualTo(201);
     assertThat(send("GET", "/cluster/keyspaces", "").body())
-        .contains("\"keyspace\":\"default\"", "\"mode\":\"leader\"}")
+        .contains("\"keyspace\":\"default\"", "\"mode\":\"leader\",\"redeliver\":\"on\"}")
         .contains(
             "{\"keyspace\":\"sizes\",\"firstShard\":16778240,\"shards\":16,"
                 + "\"durability\":\"memory\",\"onMajorityLoss\":\"continue\",\"ack\":\"one\","

@@ -1,5 +1,6 @@
 package dev.memdi.command;
 
+import dev.memdi.api.feature.Feature;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.CommandCall;
@@ -141,8 +142,9 @@ public record DataCommand(
       positions[i] = uses.get(i).position();
     }
     int level = Math.max(clusterLevel, action.minLevel());
+    long own = Feature.RETURN_DEADLINES.isIn(level) && Popped.isPop(name) ? 0 : seed; // see Popped
     return new Step.Call(
-        new CommandCall(arguments, List.of(positions), database, epochMillis, seed, level),
+        new CommandCall(arguments, List.of(positions), database, epochMillis, own, level),
         has(Trait.WRITE));
   }
 

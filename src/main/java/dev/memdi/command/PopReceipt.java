@@ -1,5 +1,8 @@
 package dev.memdi.command;
 
+import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.api.codec.BurstDecoder;
+import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Operation;
@@ -19,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record PopReceipt(List<Long> confirmed, List<Long> renewed) {
   private static final Bytes NAME = Bytes.utf8("memdi:receipt");
+  private static final int MAX_BYTES = 256 << 10;
 
   public Operation.Steps operation() {
     List<Bytes> arguments = List.of(NAME, Bytes.EMPTY, encode(confirmed), encode(renewed));
@@ -35,6 +39,14 @@ public record PopReceipt(List<Long> confirmed, List<Long> renewed) {
             && call.words().getFirst().equals(NAME)
         ? new PopReceipt(decode(call.words().get(2)), decode(call.words().get(3)))
         : null;
+  }
+
+  /** Whether a burst has only a receipt, which no quota may count or refuse. */
+  public static boolean isAloneIn(Burst burst) {
+    return burst.count() == 1
+        && burst.bytes().length() < MAX_BYTES
+        && new BurstDecoder(burst).next() instanceof LoggedCommand.Client client
+        && of(Popped.stepsOf(client.write())) != null;
   }
 
   private static Bytes encode(List<Long> tickets) {

@@ -16,32 +16,48 @@ import org.jspecify.annotations.Nullable;
 /**
  * The elements that a pop has taken from a list or a sorted set, as the command that returns them.
  *
- * <p>A pop with a <i>ticket</i> stays in its shard until that ticket is confirmed. Such a pop has
- * the level of {@link Feature#REDELIVERY}, and its seed is the ticket. A push with that feature
- * level is a return, and needs no free memory. Any other new call has the cluster's level, which is
- * higher.
+ * <p>A pop with a <i>ticket</i> stays in its shard until that ticket is confirmed. The seed of a pop
+ * tells how its edge follows it: 0 not at all, an odd number as that ticket, and any other without
+ * a ticket. Below the level of {@link Feature#RETURN_DEADLINES}, only a pop with a ticket is
+ * marked, by the level of {@link Feature#REDELIVERY}. A push with that level is a return, and needs
+ * no free memory.
  *
  * @param push its seed is the pop's ticket, or {@link #NO_TICKET}
+ * @param deadline the shard time at which the key was to expire, or {@link #NO_DEADLINE}
  */
-public record Popped(CommandCall push) {
+public record Popped(CommandCall push, long deadline) {
   public static final long NO_TICKET = 0;
+  public static final long NO_DEADLINE = Long.MAX_VALUE;
 
+  private static final long FOLLOWED = 2;
   private static final int MARKED = Feature.REDELIVERY.level();
+
+  /** The name of a return with a deadline. No client can send it, since it is no command. */
+  private static final Bytes UNTIL = Bytes.utf8("memdi:return");
+
   private static final Bytes LPUSH = Bytes.utf8("lpush");
   private static final Bytes RPUSH = Bytes.utf8("rpush");
   private static final Bytes ZADD = Bytes.utf8("zadd");
   private static final Bytes NX = Bytes.utf8("nx");
+
+  public Popped(CommandCall push) {
+    this(push, NO_DEADLINE);
+  }
 
   /** Whether a step is a pop. A move is none, since its element stays in a list. */
   public static boolean isPop(Step step) {
     return step instanceof Step.Call(CommandCall call, boolean writes)
         && writes
         && containsPop(call.words().getFirst())
-        && switch (nameOf(call)) {
-          case "lpop", "blpop", "rpop", "brpop", "lmpop", "blmpop" -> true;
-          case "zpopmin", "bzpopmin", "zpopmax", "bzpopmax", "zmpop", "bzmpop" -> true;
-          default -> false;
-        };
+        && isPop(nameOf(call));
+  }
+
+  static boolean isPop(String name) {
+    return switch (name) {
+      case "lpop", "blpop", "rpop", "brpop", "lmpop", "blmpop" -> true;
+      case "zpopmin", "bzpopmin", "zpopmax", "bzpopmax", "zmpop", "bzmpop" -> true;
+      default -> false;
+    };
   }
 
   /** Rules out most commands without an allocation. */
@@ -60,16 +76,63 @@ public record Popped(CommandCall push) {
 
   /** Gives a pop a ticket, which is made from a random number. */
   public static Step.Call withTicket(Step.Call pop, long random) {
-    return new Step.Call(with(pop.call(), random | 1, MARKED), true);
+    int level = knowsDeadlines(pop.call()) ? pop.call().level() : MARKED;
+    return new Step.Call(with(pop.call(), random | 1, level), true);
+  }
+
+  /** Marks a pop whose elements only its own node may return. */
+  public static Step.Call withoutTicket(Step.Call pop) {
+    return new Step.Call(with(pop.call(), FOLLOWED, pop.call().level()), true);
+  }
+
+  private static boolean knowsDeadlines(CommandCall call) {
+    return Feature.RETURN_DEADLINES.isIn(call.level());
   }
 
   public static boolean hasTicket(Step step) {
-    return step instanceof Step.Call call && call.call().level() == MARKED && isPop(step);
+    return step instanceof Step.Call(CommandCall call, _)
+        && (call.level() == MARKED || (knowsDeadlines(call) && (call.seed() & 1) == 1))
+        && isPop(step);
+  }
+
+  /** Whether a step is a pop whose edge expects a reply {@link #withDeadline}, if there is one. */
+  public static boolean wantsDeadline(Step.Call step) {
+    return knowsDeadlines(step.call()) && step.call().seed() != 0 && isPop(step);
+  }
+
+  /** Adds the key's deadline to the reply of a pop, which is never a map itself. */
+  public static ReplyValue withDeadline(ReplyValue reply, long deadline) {
+    return ReplyValue.map(List.of(ReplyValue.integer(deadline), reply));
+  }
+
+  /** The reply of a pop as its client gets it. */
+  public static ReplyValue withoutDeadline(ReplyValue reply) {
+    return reply instanceof ReplyValue.Aggregate(var shape, var items)
+            && shape == ReplyValue.Shape.MAP
+        ? items.getLast()
+        : reply;
   }
 
   /** Whether a call returns elements. */
   public static boolean isReturn(CommandCall call) {
-    return call.level() == MARKED && List.of(LPUSH, RPUSH, ZADD).contains(call.words().getFirst());
+    return call.level() == MARKED
+        ? List.of(LPUSH, RPUSH, ZADD).contains(call.words().getFirst())
+        : isReturnWithDeadline(call);
+  }
+
+  public static boolean isReturnWithDeadline(CommandCall call) {
+    return knowsDeadlines(call) && call.words().getFirst().equals(UNTIL);
+  }
+
+  /** Reads the call of a {@link #step}. */
+  public static Popped ofReturn(CommandCall call) {
+    if (!isReturnWithDeadline(call)) {
+      return new Popped(call);
+    }
+    List<Bytes> push = call.words().subList(2, call.words().size());
+    return new Popped(
+        new CommandCall(push, List.of(1), call.database(), call.epochMillis(), call.seed(), MARKED),
+        Long.parseLong(call.words().get(1).utf8()));
   }
 
   /** The steps of an operation, also of one for a coordinator; empty if it has none. */
@@ -138,9 +201,13 @@ public record Popped(CommandCall push) {
       arguments.addAll(List.of(left ? LPUSH : RPUSH, key));
     }
     arguments.addAll(texts.reversed()); // this also puts each score before its member
-    long ticket = pop.level() == MARKED ? pop.seed() : NO_TICKET;
+    long ticket = hasTicket(step) ? pop.seed() : NO_TICKET;
     return new Popped(
-        new CommandCall(arguments, List.of(1), pop.database(), pop.epochMillis(), ticket, MARKED));
+        new CommandCall(arguments, List.of(1), pop.database(), pop.epochMillis(), ticket, MARKED),
+        reply instanceof ReplyValue.Aggregate all
+                && all.items().getFirst() instanceof ReplyValue.Int(long deadline)
+            ? deadline
+            : NO_DEADLINE);
   }
 
   private static void addTexts(ReplyValue reply, List<Bytes> texts) {
@@ -173,6 +240,14 @@ public record Popped(CommandCall push) {
 
   /** The step that returns the elements. */
   public Step.Call step() {
-    return new Step.Call(with(push, ticket(), MARKED), true);
+    if (deadline == NO_DEADLINE) {
+      return new Step.Call(with(push, ticket(), MARKED), true);
+    }
+    List<Bytes> words = new ArrayList<>(List.of(UNTIL, Bytes.utf8(Long.toString(deadline))));
+    words.addAll(push.words());
+    int level = Feature.RETURN_DEADLINES.level();
+    return new Step.Call(
+        new CommandCall(words, List.of(3), push.database(), push.epochMillis(), ticket(), level),
+        true);
   }
 }

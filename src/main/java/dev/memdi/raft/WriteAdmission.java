@@ -1,5 +1,6 @@
 package dev.memdi.raft;
 
+import dev.memdi.command.PopReceipt;
 import dev.memdi.api.Answers;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.WriteBounds;
@@ -271,6 +272,8 @@ final class WriteAdmission {
     if (!batcher.takesWrites()) {
       write.rejectTo().tell(batcher.rejection(write.number()));
     } else if (content != BurstContent.COORDINATION // its requests were counted
+        && environment.use().limitsRate()
+        && !PopReceipt.isAloneIn(write.burst())
         && !environment.use().admits(write.burst().count(), environment.clock().nanos())) {
       write.rejectTo().tell(new RejectedBurst(shard, write.number(), new Reason.OverRate()));
     } else if (content == BurstContent.EXECS) {

@@ -177,9 +177,6 @@ public final class BlockedClients {
   /** Adds the writes that should go into the session's next burst. */
   void beforeFlush() {
     calls.advance();
-    if (tickets.hasReceipt() && core.requests().hasPlainWriteDue()) {
-      tickets.sendReceipt(); // it shares the log entry of that write
-    }
   }
 
   /**
@@ -204,7 +201,7 @@ public final class BlockedClients {
   private void reported(List<Popped> pops, Delivery delivery) {
     switch (delivery) {
       case SENT -> pops.forEach(popped -> tickets.sent(popped.ticket()));
-      case RECEIVED -> pops.forEach(popped -> tickets.received(popped.ticket()));
+      case RECEIVED -> tickets.received(pops);
       case FAILED -> returns.add(pops);
     }
   }

@@ -4,7 +4,7 @@ package dev.memdi.routing;
 public enum Delivery {
   /** The edge has sent the reply, which counts as received a second later. */
   SENT,
-  /** The client has continued after the reply, so it has received the elements. */
+  /** The client's side has the reply, which this node's death can no longer take away. */
   RECEIVED,
   /** The elements must be returned. Without a ticket, it must be certain that no client has any. */
   FAILED

@@ -90,16 +90,6 @@ final class PendingRequests {
     return parked.containsKey(pending.sequence());
   }
 
-  /** Whether a write is due that goes into the log without a coordinator. */
-  boolean hasPlainWriteDue() {
-    for (PendingOperation write : writes.sequencedValues().reversed()) {
-      if (write.isDue() && BurstContent.of(write.operation()) == BurstContent.PLAIN) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   /** Whether the oldest write or read has been in flight since that time. */
   boolean hasWaitedSince(long time) {
     return Stream.of(writes, reads)

@@ -13,9 +13,12 @@ import java.util.Map;
 /**
  * The pop tickets that a {@link ShardSession} must confirm to its shard. The session renews each
  * ticket until then, so the shard returns only the elements of unresponsive nodes.
+ *
+ * <p>A job runs twice if its node dies before the receipt is committed, so a receipt is sent at
+ * once. Only while pops are frequent do they wait for each other, to share its log entry.
  */
 final class PopTickets {
-  /** A receipt that can't share another write's log entry is sent at most this often. */
+  /** The interval at which the tickets' deadlines are checked. */
   private static final Duration SWEEP = Duration.ofMillis(50);
 
   private static final long RENEW_NANOS = 2_000_000_000L;
@@ -24,6 +27,17 @@ final class PopTickets {
   private static final long RECEIVED_NANOS = 1_000_000_000L;
 
   private static final int MAX_IN_RECEIPT = 8192;
+
+  /** Pops are frequent above this pace, as measured by a leaky bucket. */
+  private static final long PACE_NANOS = 33_000_000L;
+
+  /** The size of that bucket. It holds the pops of 32 workers that finish their jobs together. */
+  private static final long BURST_NANOS = 32 * PACE_NANOS;
+
+  /** A receipt of frequent pops waits for this many, but no longer than {@link #SHARE_NANOS}. */
+  private static final int SHARED_BY = 16;
+
+  private static final long SHARE_NANOS = 200_000_000L;
 
   private static final class Ticket {
     long dueAt; // when to confirm it if its reply was sent, and otherwise when to renew it
@@ -41,10 +55,13 @@ final class PopTickets {
   private final List<Long> renewed = new ArrayList<>();
   private boolean sweeping;
   private boolean writing;
+  private long drainedAt; // when the bucket is empty
+  private long receiptAt; // when the confirmed tickets must be sent
 
   PopTickets(PopReturns.Host host, Clock clock) {
     this.host = host;
     this.clock = clock;
+    this.drainedAt = clock.nanos();
   }
 
   boolean isEmpty() {
@@ -68,11 +85,15 @@ final class PopTickets {
     }
   }
 
-  void received(long number) {
-    Ticket ticket = open.get(number);
-    if (ticket != null) {
-      confirm(number, ticket);
+  /** Confirms the tickets of pops that clients have received, or that were returned. */
+  void received(List<Popped> pops) {
+    for (Popped popped : pops) {
+      Ticket ticket = open.get(popped.ticket());
+      if (ticket != null) {
+        confirm(popped.ticket(), ticket);
+      }
     }
+    sendIfDue();
   }
 
   /** Confirms all sent replies at shutdown, after the edges have closed their connections. */
@@ -88,6 +109,15 @@ final class PopTickets {
   private void confirm(long number, Ticket ticket) {
     if (!ticket.confirmed) {
       ticket.confirmed = true;
+      long now = clock.nanos();
+      // The cap lets a busy queue that calms down be confirmed at once again within a second.
+      long level = Math.clamp(drainedAt - now, 0, BURST_NANOS + SHARE_NANOS) + PACE_NANOS;
+      drainedAt = now + level;
+      if (level <= BURST_NANOS) {
+        receiptAt = now;
+      } else if (confirmed.isEmpty()) {
+        receiptAt = now + SHARE_NANOS;
+      }
       confirmed.add(number);
     }
   }
@@ -113,18 +143,20 @@ final class PopTickets {
         renewed.add(number);
       }
     });
-    sendReceipt();
+    sendIfDue();
     if (!open.isEmpty()) {
       sweepSoon();
     }
   }
 
-  boolean hasReceipt() {
-    return !writing && !(confirmed.isEmpty() && renewed.isEmpty());
+  private void sendIfDue() {
+    if (confirmed.size() >= SHARED_BY || !renewed.isEmpty() || clock.nanos() - receiptAt >= 0) {
+      sendReceipt();
+    }
   }
 
-  void sendReceipt() {
-    if (hasReceipt()) {
+  private void sendReceipt() {
+    if (!writing && !(confirmed.isEmpty() && renewed.isEmpty())) {
       writing = true;
       PopReceipt receipt = new PopReceipt(takeSome(confirmed), takeSome(renewed));
       host.write(receipt.operation(), outcome -> answered(receipt, outcome));
@@ -145,6 +177,7 @@ final class PopTickets {
       renewed.addAll(receipt.renewed());
     } else { // an unknown outcome means that the shard takes nothing more from this node
       receipt.confirmed().forEach(open::remove);
+      sendIfDue();
     }
   }
 }

@@ -270,7 +270,7 @@ public final class ShardSnapshot {
       }
       case Unconfirmed(Popped popped) -> {
         out.putByte(ROW_UNCONFIRMED);
-        OperationCodec.writeCall(popped.push(), out);
+        OperationCodec.writeCall(popped.step().call(), out);
       }
       case Closed(long incarnation) -> {
         out.putByte(ROW_CLOSED);

@@ -191,7 +191,7 @@ public final class SnapshotAssembler {
       case ShardSnapshot.ROW_PIPELINED_TRANSACTIONS ->
           new ShardSnapshot.Transactions(TransactionCodec.readState(in, true));
       case ShardSnapshot.ROW_UNCONFIRMED ->
-          new ShardSnapshot.Unconfirmed(new Popped(OperationCodec.readCall(in)));
+          new ShardSnapshot.Unconfirmed(Popped.ofReturn(OperationCodec.readCall(in)));
       case ShardSnapshot.ROW_FREEZE -> new ShardSnapshot.Frozen(Freeze.read(in));
       case ShardSnapshot.ROW_LIFECYCLE ->
           new ShardSnapshot.Lifecycle(ReshardingCodec.readLifecycle(in));

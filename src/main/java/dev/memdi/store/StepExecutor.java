@@ -1,5 +1,6 @@
 package dev.memdi.store;
 
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
@@ -143,8 +144,8 @@ final class StepExecutor {
     return checked instanceof Outcome.Refused
             && outcome instanceof Outcome.Done
             && step instanceof Step.Call(CommandCall call, _)
-            && (!DataCommands.of(call.words()).has(DataCommand.Trait.DENYOOM)
-                || Popped.isReturn(call))
+            && (Popped.isReturn(call)
+                || !DataCommands.of(call.words()).has(DataCommand.Trait.DENYOOM))
         ? outcome
         : checked;
   }
@@ -161,9 +162,10 @@ final class StepExecutor {
           retime(key, ttl.orElse(null), when);
       case Step.Splice splice -> splice(splice);
       case Step.AddDecimal(Key key, BigDecimal delta) -> addDecimal(key, delta);
-      case Step.Call call ->
-          TableReader.outcome(
-              new CommandKeys(transaction, inner -> stepOfCall(inner, answered)).run(call.call()));
+      case Step.Call call when Popped.wantsDeadline(call) -> pop(call.call(), answered);
+      case Step.Call(CommandCall call, _) when Popped.isReturnWithDeadline(call) ->
+          pushBack(Popped.ofReturn(call), answered);
+      case Step.Call call -> run(call.call(), answered);
       case Step.Copy copy -> copy(copy);
       case Step.Inspect(Operation.Elements read) ->
           collections.read(read, transaction.bounds().operation() - answered);
@@ -180,6 +182,39 @@ final class StepExecutor {
         yield outcome;
       }
     };
+  }
+
+  private Outcome run(CommandCall call, long answered) {
+    return TableReader.outcome(
+        new CommandKeys(transaction, inner -> stepOfCall(inner, answered)).run(call));
+  }
+
+  /** A pop takes from the first of its keys that exists, and may delete it with its deadline. */
+  private Outcome pop(CommandCall call, long answered) {
+    StoredValue first = null;
+    for (int i = 0; first == null && i < call.keyPositions().size(); i++) {
+      first = transaction.getUnlessDue(call.key(call.keyPositions().get(i)));
+    }
+    Outcome outcome = run(call, answered);
+    return first != null
+            && first.hasDeadline()
+            && outcome instanceof Outcome.Done(Result.Replied(ReplyValue reply), _)
+        ? WriteTransaction.done(new Result.Replied(Popped.withDeadline(reply, first.deadline())))
+        : outcome;
+  }
+
+  /** A key that exists keeps its own deadline, so that no other element expires early. */
+  private Outcome pushBack(Popped popped, long answered) {
+    if (popped.deadline() <= transaction.stamp()) {
+      return new Outcome.Refused(Refusal.Invalid.ofCommand("ERR their key has expired"));
+    }
+    boolean creates = transaction.getUnlessDue(popped.key()) == null;
+    Outcome outcome = run(popped.push(), answered);
+    StoredValue stored = transaction.get(popped.key());
+    if (creates && stored != null && outcome instanceof Outcome.Done) {
+      transaction.put(popped.key(), stored, popped.deadline(), Causes.of(Cause.EXPIRE));
+    }
+    return outcome;
   }
 
   /** Executes a step for a script, all or nothing. */

@@ -40,7 +40,7 @@ export function showKeyspaces(keyspaces, shards) {
     const size = (field, write) =>
       (isKnown ? write(parts.reduce((sum, part) => sum + part[field], 0)) : '–') +
       (quota?.[field] ? ` of ${write(quota[field])}` : '');
-    const kind = [mode, redeliver === 'on' && 'redelivers', state?.replace('-', ' ')].filter(Boolean).join(', ');
+    const kind = [mode, redeliver === 'off' && 'no redelivery', state?.replace('-', ' ')].filter(Boolean).join(', ');
     const texts = [keyspace, kind, durability, engine, eviction, size('keys', whole), size('bytes', bytes)];
     return { texts, mode, state, shards: one.shards };
   });

@@ -1,5 +1,7 @@
 package dev.memdi.sim;
 
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import static dev.memdi.sim.JobWorkers.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -34,7 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Workers pop jobs, and their connections close. No acknowledged job is lost, and without a fault
- * none is doubled. The keys {@code stream}, {@code high} and {@code low} are in shards 0, 1 and 2.
+ * none is doubled. A dead node repeats only the jobs whose receipts it had no time to commit, and
+ * no returned element outlives the deadline of a key that it creates. The keys {@code stream}, {@code high} and {@code low} are in shards 0, 1 and 2.
  */
 @Tag("long")
 class RedeliverySimulationTest {
@@ -240,6 +243,51 @@ class RedeliverySimulationTest {
   }
 
   @Test
+  void deadNodeRepeatsNoJobThatWorkersInStepHaveJustReceived() {
+    start(1, SCENARIO);
+    Cluster.Life node = leaderOf(0);
+    clients.call(gateway, "RPUSH low" + " #job".repeat(75) + " #last");
+    for (int round = 0; round < 3; round++) {
+      world.run(Duration.ofSeconds(1));
+      List<Popped> pops = Stream.generate(() -> popAt(node, "LPOP low")).limit(25).toList();
+      pops.forEach(popped -> report(node, popped, Delivery.RECEIVED));
+    }
+    world.run(Duration.ofMillis(20));
+
+    node.machine().kill();
+
+    world.run(Duration.ofSeconds(12));
+    assertThat(list("low")).containsExactly("#last");
+  }
+
+  @Test
+  void elementsOfADeadNodeReturnWithTheirDeadlineOrNotAtAll() {
+    start(1, SCENARIO);
+    Cluster.Life node = leaderOf(0);
+    for (String command :
+        List.of(
+            "RPUSH low #1", "EXPIRE low 99", "ZADD stream 1 #2", "EXPIRE stream 88",
+            "RPUSH {low}code #3", "EXPIRE {low}code 3", "RPUSH {low}new #4", "EXPIRE {low}new 3")) {
+      clients.call(gateway, command);
+    }
+    Supplier<List<ReplyValue>> deadlines =
+        () ->
+            Stream.of("low", "stream").map(key -> clients.call(gateway, "PEXPIRETIME " + key)).toList();
+    List<ReplyValue> before = deadlines.get();
+    List.of("BLPOP high low 0", "ZPOPMIN stream", "LPOP {low}code", "LPOP {low}new")
+        .forEach(pop -> popAt(node, pop));
+    clients.call(gateway, "RPUSH {low}new #5");
+
+    node.machine().kill();
+    world.run(Duration.ofSeconds(12));
+
+    assertThat(list("low")).containsExactly("#1");
+    assertThat(deadlines.get()).isEqualTo(before);
+    assertThat(list("{low}code")).isEmpty();
+    assertThat(list("{low}new")).containsExactly("#5");
+  }
+
+  @Test
   void nodeThatStopsDoublesAndLosesNothing() {
     start(1, SCENARIO);
     Cluster.Life node = leaderOf(1);
@@ -303,16 +351,12 @@ class RedeliverySimulationTest {
   void busyQueueConfirmsManyPopsAtOnce() {
     start(1, SCENARIO);
     Cluster.Life node = leaderOf(0);
-    clients.call(gateway, "RPUSH low" + " #job".repeat(200));
+    clients.call(gateway, "RPUSH low" + " #job".repeat(500));
     long before = cluster.committed(0);
-    long began = world.nanos();
-    for (int i = 0; i < 200; i++) {
+    for (int i = 0; i < 500; i++) {
       report(node, popAt(node, "BLPOP {high}none low 0"), Delivery.RECEIVED);
     }
 
-    long receipts = cluster.committed(0) - before - 200; // each pop is one commit in shard 0
-    assertThat(receipts)
-        .isBetween(1L, Duration.ofNanos(world.nanos() - began).toMillis() / 50 + 2)
-        .isLessThan(100);
+    assertThat(cluster.committed(0) - before).isBetween(501L, 600L); // each pop is one commit
   }
 }

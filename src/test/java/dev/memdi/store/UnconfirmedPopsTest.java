@@ -1,5 +1,6 @@
 package dev.memdi.store;
 
+import dev.memdi.api.Bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
@@ -52,7 +53,7 @@ class UnconfirmedPopsTest {
   }
 
   private List<Result> contents() {
-    return Stream.of("LRANGE l 0 -1", "ZRANGE z 0 -1 WITHSCORES").map(this::run).toList();
+    return Stream.of("LRANGE l 0 -1", "ZRANGE z 0 -1 WITHSCORES", "PEXPIRETIME l", "PEXPIRETIME z").map(this::run).toList();
   }
 
   @ParameterizedTest
@@ -78,6 +79,8 @@ class UnconfirmedPopsTest {
   void returnUndoesAPop(String pop) {
     run("RPUSH l a b c");
     run("ZADD z -inf a 0.1 b 1e300 c");
+    run("PEXPIRE l 5000");
+    run("PEXPIRE z 7000");
     List<Result> before = contents();
 
     shard.apply(write(ticketed(pop, 1)));
@@ -86,6 +89,37 @@ class UnconfirmedPopsTest {
     shard.apply(write(shard.state.pops().all().getFirst().step()));
 
     assertThat(contents()).isEqualTo(before);
+  }
+
+  @Test
+  void keyThatExistsAgainKeepsItsOwnDeadline() {
+    run("RPUSH l a");
+    run("PEXPIRE l 5000");
+    shard.apply(write(ticketed("LPOP l", 1)));
+    run("RPUSH l b");
+
+    shard.apply(write(shard.state.pops().all().getFirst().step()));
+
+    assertThat(run("LLEN l")).isEqualTo(new Result.Replied(ReplyValue.integer(2)));
+    assertThat(run("PTTL l")).isEqualTo(new Result.Replied(ReplyValue.integer(-1)));
+  }
+
+  @Test
+  void onlyAPopThatItsEdgeFollowsRepliesWithTheDeadline() {
+    run("RPUSH l a b c");
+    run("PEXPIRE l 5000");
+    List<Bytes> pop = RandomCalls.of("LPOP l").call().words();
+    Step.Call ofOldCluster = DataCommands.of(pop).step(pop, 0, 0, 7, 11);
+
+    assertThat(only(shard.apply(write(DataCommands.step(pop, 0, 0, 7)))))
+        .isEqualTo(new Result.Replied(ReplyValue.text("a")));
+    assertThat(only(shard.apply(write(Popped.withoutTicket(ofOldCluster)))))
+        .isEqualTo(new Result.Replied(ReplyValue.text("b")));
+    assertThat(only(shard.apply(write(Popped.withTicket(ofOldCluster, 1)))))
+        .isEqualTo(new Result.Replied(ReplyValue.text("c")));
+    assertThat(shard.state.pops().all())
+        .extracting(popped -> popped.step().call().level())
+        .containsExactly(8);
   }
 
   @Test
@@ -172,12 +206,14 @@ class UnconfirmedPopsTest {
   void snapshotsAndEnginesKeepPops() {
     TwinShards twins = new TwinShards(new Random(1), FlushRules.SOUND);
     twins.apply(write(RandomCalls.of("RPUSH l a b c")));
-    twins.apply(write(ticketed("LPOP l", 3), ticketed("RPOP l 2", 1)));
+    twins.apply(
+        write(ticketed("LPOP l", 3), RandomCalls.of("EXPIRE l 500"), ticketed("RPOP l 2", 1)));
     List<Popped> pops = twins.memory.state.pops().all();
 
     twins.restart(twins.flush());
 
     assertThat(pops).extracting(Popped::size).containsExactly(1, 2);
+    assertThat(pops.getLast().deadline()).isLessThan(pops.getFirst().deadline());
     assertThat(twins.layered.state.pops().all()).isEqualTo(pops);
     assertThat(twins.memory.copy(StoreRules.SOUND).state.pops().all()).isEqualTo(pops);
   }

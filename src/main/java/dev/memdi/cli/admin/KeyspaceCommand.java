@@ -139,8 +139,9 @@ public final class KeyspaceCommand extends CommandGroup {
 
     @Option(
         names = "--redeliver",
-        description = "Return the popped jobs of a node that dies. A job may then run twice.")
-    private boolean redeliver;
+negatable = true,
+description = "Return the popped jobs of a node that dies, which may then run twice. Default: on.")
+private Optional<Boolean> redeliver = Optional.empty();
 
     @Mixin private QuotaOptions quota = new QuotaOptions();
 
@@ -155,9 +156,7 @@ public final class KeyspaceCommand extends CommandGroup {
       durability.ifPresent(value -> settings.put("durability", value));
       engine.ifPresent(value -> settings.put("engine", value));
       eviction.ifPresent(value -> settings.put("eviction", value));
-      if (redeliver) {
-        settings.put("redeliver", "on");
-      }
+      redeliver.ifPresent(on -> settings.put("redeliver", on ? "on" : "off"));
       ack.ifPresent(value -> settings.put("ack", value));
       read.ifPresent(value -> settings.put("read", value));
       onMajorityLoss.ifPresent(value -> settings.put("on-majority-loss", value));

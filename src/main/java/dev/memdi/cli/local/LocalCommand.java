@@ -130,8 +130,9 @@ public final class LocalCommand extends Subcommand {
 
   @Option(
       names = "--redeliver",
-      description = "Return the popped jobs of a node that dies. A job may then run twice.")
-  private boolean redeliver;
+negatable = true,
+description = "Return the popped jobs of a node that dies, which may then run twice. Default: on.")
+private Optional<Boolean> redeliver = Optional.empty();
 
   @Option(
       names = "--secure",
@@ -320,9 +321,7 @@ public final class LocalCommand extends Subcommand {
     } else {
       options.addAll(List.of("--durability", "memory"));
     }
-    if (redeliver) {
-      options.add("--redeliver");
-    }
+    redeliver.ifPresent(on -> options.add(on ? "--redeliver" : "--no-redeliver"));
     engine.ifPresent(chosen -> options.addAll(List.of("--engine", chosen)));
     if (secure) {
       options.addAll(new LocalSecurity(accessFiles()).options(name));

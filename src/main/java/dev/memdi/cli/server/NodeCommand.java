@@ -173,9 +173,9 @@ public final class NodeCommand extends Subcommand {
 
   @Option(
       names = "--redeliver",
-      description =
-          "Return the popped jobs of a node that dies. A job may then run twice (memdi.cluster.redeliver).")
-  private boolean redeliver;
+negatable = true,
+description = "Return the popped jobs of a node that dies, which may then run twice. Default: on (memdi.cluster.redeliver).")
+private Optional<Boolean> redeliver = Optional.empty();
 
   @Option(
       names = "--warm-up",
@@ -282,9 +282,7 @@ public final class NodeCommand extends Subcommand {
     durability.ifPresent(
         chosen -> flags.with(DURABILITY, NodeOptions.DurabilityWord.of(chosen), "--durability"));
     engine.ifPresent(name -> flags.with("memdi.cluster.engine", name, "--engine"));
-    if (redeliver) {
-      flags.with("memdi.cluster.redeliver", true, "--redeliver");
-    }
+    redeliver.ifPresent(on -> flags.with("memdi.cluster.redeliver", on, on ? "--redeliver" : "--no-redeliver"));
     warmUp.ifPresent(time -> flags.with("memdi.node.warm-up", time, "--warm-up"));
     settings.forEach(flags::set);
     Config whole = flags.read(file);

@@ -105,7 +105,7 @@ final class CommandPipeline {
 
   /** Call it before more input is added to the queue. */
   void inputArrives() {
-    pops.clientContinues();
+    pops.checkSocket();
     arrivals.endGroup();
   }
 

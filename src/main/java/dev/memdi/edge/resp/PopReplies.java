@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Follows the replies of a connection that carry popped elements, and reports their {@link
  * Delivery}. The elements go back unless the socket has taken the whole reply. Those with a ticket
- * also go back if the connection ends while its output is stalled. Runs on the channel's thread.
+ * are confirmed when the client's machine has the reply, and go back if the connection ends while
+ * its output is stalled. Runs on the channel's thread.
  */
 final class PopReplies {
   /** The reply to a command that may be a pop. */
@@ -39,6 +40,7 @@ final class PopReplies {
   private static final class Taken {
     final Router router;
     final Popped popped;
+    long end = -1; // how many bytes the socket had taken at the first check after the reply
 
     Taken(Router router, Popped popped) {
       this.router = router;
@@ -46,8 +48,8 @@ final class PopReplies {
     }
   }
 
-  /** TCP needs this long to notice that a client on a local network takes nothing. */
-  private static final int WATCH_MILLIS = 300;
+  /** Each check of the socket waits a millisecond longer than the one before, up to this. */
+  private static final int MAX_PAUSE_MILLIS = 50;
 
   private final Client client;
   private final LiveSettings settings;
@@ -58,7 +60,7 @@ final class PopReplies {
   private boolean checked; // the socket, since that pop began
   private boolean probed;
   private boolean watching;
-  private boolean fresh; // a reply was written since the last check
+  private int pauseMillis; // before the next check
   private boolean stalled; // the replies in sent, at the last check
 
   PopReplies(Client client, LiveSettings settings, ChannelHandlerContext context) {
@@ -68,7 +70,7 @@ final class PopReplies {
     this.router = client.router();
   }
 
-  /** Gives a pop a ticket, if its keyspace redelivers. Other plans stay as they are. */
+  /** Marks a pop, with a ticket if its keyspace redelivers. Other plans stay as they are. */
   Plan begin(Plan plan) {
     if (!(plan instanceof Plan.Keyed keyed
         && keyed.steps().size() == 1
@@ -78,9 +80,14 @@ final class PopReplies {
     }
     router = client.router();
     checked = false;
-    return settings.redelivers(router.keyspace()) && router.hasLeaders()
-        ? Plan.one(Popped.withTicket(call, ThreadLocalRandom.current().nextLong()), keyed.reply())
-        : plan;
+    if (!router.hasLeaders()) {
+      return plan;
+    }
+    return Plan.one(
+        settings.redelivers(router.keyspace())
+            ? Popped.withTicket(call, ThreadLocalRandom.current().nextLong())
+            : Popped.withoutTicket(call),
+        keyed.reply().andThen(Popped::withoutDeadline));
   }
 
   /** Sends the replies so far if the last one has elements. Returns the number of bytes. */
@@ -113,44 +120,48 @@ final class PopReplies {
   private void written(Taken taken) {
     if (unsent.remove(taken) && taken.popped.ticket() != Popped.NO_TICKET) {
       sent.add(taken);
-      fresh = true;
+      pauseMillis = 0;
       watchSocket();
     }
   }
 
   private void watchSocket() {
-    if (!watching) {
+    if (!watching && !sent.isEmpty() && context.channel().isActive()) {
       watching = true;
-      var _ = context.executor().schedule(this::checkSocket, WATCH_MILLIS, TimeUnit.MILLISECONDS);
+      Runnable check =
+          () -> {
+            watching = false;
+            checkSocket();
+            pauseMillis = Math.min(pauseMillis + 1, MAX_PAUSE_MILLIS);
+            watchSocket();
+          };
+      var _ = context.executor().schedule(check, pauseMillis, TimeUnit.MILLISECONDS);
     }
   }
 
-  /** A ticket stays open while the client's machine has not acknowledged the reply. */
-  private void checkSocket() {
-    watching = false;
-    if (!sent.isEmpty() && context.channel().isActive()) {
-      ConnectionActivity.Transfer transfer = client.stats().connection().transfer();
-      stalled = transfer == ConnectionActivity.Transfer.STALLED;
-      if (transfer == ConnectionActivity.Transfer.COMPLETE && !fresh) {
-        settleSent(Delivery.SENT);
-      } else {
-        watchSocket();
-      }
+  /**
+   * Confirms the replies that the client's machine has. A further request is no proof of that,
+   * since a client may send it before it reads.
+   */
+  void checkSocket() {
+    if (sent.isEmpty() || !context.channel().isActive()) {
+      return;
     }
-    fresh = false;
+    ConnectionActivity.Transfer transfer = client.stats().connection().transfer();
+    for (int i = sent.size() - 1; i >= 0 && sent.get(i).end < 0; i--) {
+      sent.get(i).end = transfer.written();
+    }
+    int arrived = 0;
+    while (arrived < sent.size() && sent.get(arrived).end <= transfer.arrived()) {
+      arrived++;
+    }
+    confirm(sent.subList(0, arrived));
+    stalled = transfer.stalled();
   }
 
-  /** More requests have arrived. */
-  void clientContinues() {
-    settleSent(Delivery.RECEIVED);
-  }
-
-  private void settleSent(Delivery delivery) {
-    if (!sent.isEmpty()) {
-      report(sent, delivery);
-      sent.clear();
-      stalled = false;
-    }
+  private static void confirm(List<Taken> arrived) {
+    report(arrived, Delivery.RECEIVED);
+    arrived.clear();
   }
 
   /** These replies of a closed connection wait for {@link #fail}, so that all go back in order. */
@@ -166,7 +177,7 @@ final class PopReplies {
         failed.addAll(sent);
         sent.clear();
       }
-      settleSent(Delivery.RECEIVED);
+      confirm(sent);
       failed.addAll(unsent);
       unsent.clear();
     }

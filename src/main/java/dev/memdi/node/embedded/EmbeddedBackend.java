@@ -1,5 +1,6 @@
 package dev.memdi.node.embedded;
 
+import dev.memdi.routing.Pacing;
 import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.admin.QuorumRead;
 import dev.memdi.api.Bytes;
@@ -80,7 +81,7 @@ public record EmbeddedBackend(
             seed,
             options,
             Integer.MAX_VALUE,
-            CommandSubmission.Recipient.IN_PROCESS,
+            new CommandSubmission.Recipient(live.redelivers(router.keyspace()), () -> false, Pacing.ORDERED),
             answer);
     return () ->
         waiting.ifPresent(call -> call.end(RefusalKind.CANCELLED_BY_APPLICATION.unavailable()));

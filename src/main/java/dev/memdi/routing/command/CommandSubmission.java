@@ -1,5 +1,7 @@
 package dev.memdi.routing.command;
 
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -30,10 +32,18 @@ public final class CommandSubmission {
    * @param redelivers whether popped elements go back if this node dies before it has delivered
    *     them
    * @param isGone whether it is certain that the caller takes no answer any more
+   * @param received completes when the caller's side has the reply. If it never does, the reply
+   *     counts as received after a second
    */
-  public record Recipient(boolean redelivers, BooleanSupplier isGone, Pacing pacing) {
-    /** A caller that lives as long as this node. */
+  public record Recipient(
+      boolean redelivers, BooleanSupplier isGone, Pacing pacing, CompletionStage<?> received) {
+    /** A caller in this JVM whose pops have no tickets. */
     public static final Recipient IN_PROCESS = new Recipient(false, () -> false, Pacing.ORDERED);
+
+    /** A caller in this JVM, which has the reply as soon as its callback has run. */
+    public Recipient(boolean redelivers, BooleanSupplier isGone, Pacing pacing) {
+      this(redelivers, isGone, pacing, CompletableFuture.completedFuture(true));
+    }
   }
 
   private CommandSubmission() {}
@@ -68,8 +78,8 @@ public final class CommandSubmission {
       whenDone.accept(e.outcome());
       return Optional.empty();
     }
-    if (recipient.redelivers() && Popped.isPop(step)) {
-      step = Popped.withTicket((Step.Call) step, seed);
+    if (step instanceof Step.Call pop && Popped.isPop(pop)) {
+      step = recipient.redelivers() ? Popped.withTicket(pop, seed) : Popped.withoutTicket(pop);
     }
     Request request = options.apply(CommandSteps.operation(step));
 
@@ -88,13 +98,16 @@ public final class CommandSubmission {
   private static Consumer<Outcome> delivering(
       Router router, Step step, Recipient recipient, Consumer<Outcome> whenDone) {
     return ofWrite -> {
-      Outcome outcome = unblocked(DataCommands.outcome(ofWrite));
+      Outcome outcome = DataCommands.outcome(ofWrite);
       Popped popped = Popped.of(step, outcome);
       boolean fails = popped != null && recipient.isGone().getAsBoolean();
       if (popped != null) {
         router.report(List.of(popped), fails ? Delivery.FAILED : Delivery.SENT);
       }
-      whenDone.accept(fails ? new Outcome.Refused(BlockingCall.CANCELLED) : outcome);
+      whenDone.accept(fails ? new Outcome.Refused(BlockingCall.CANCELLED) : plain(step, outcome));
+      if (popped != null && !fails) {
+        var _ = recipient.received().thenRun(() -> router.report(List.of(popped), Delivery.RECEIVED));
+      }
     };
   }
 
@@ -104,10 +117,15 @@ public final class CommandSubmission {
     }
   }
 
-  private static Outcome unblocked(Outcome outcome) {
-    return outcome
-            instanceof Outcome.Done(Result.Replied(ReplyValue.Blocked blocked), var assurance)
-        ? new Outcome.Done(new Result.Replied(blocked.otherwise()), assurance)
-        : outcome;
+  /** The outcome as its client gets it. */
+  private static Outcome plain(Step step, Outcome outcome) {
+    if (!(outcome instanceof Outcome.Done(Result.Replied(ReplyValue reply), var assurance))) {
+      return outcome;
+    }
+    ReplyValue plain =
+        reply instanceof ReplyValue.Blocked blocked
+            ? blocked.otherwise()
+            : Popped.isPop(step) ? Popped.withoutDeadline(reply) : reply;
+    return new Outcome.Done(new Result.Replied(plain), assurance);
   }
 }

@@ -220,6 +220,10 @@ public final class KeyspaceUse {
     return limit > 0 ? (double) counted * shards / replicas / limit : 0;
   }
 
+  public boolean limitsRate() {
+    return quota.writesPerSecond() > 0;
+  }
+
   /**
    * Whether a leader on this node may accept that number of writes now. The leaders on a node share
    * the part of the quota that belongs to their shards.

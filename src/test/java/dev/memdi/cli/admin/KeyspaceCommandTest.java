@@ -85,8 +85,8 @@ class KeyspaceCommandTest {
   }
 
   @Test
-  void keyspaceIsCreatedWithRedelivery() {
-    create("queues", "--shards", "1", "--redeliver");
+  void keyspaceIsCreatedWithoutRedelivery() {
+    create("queues", "--shards", "1", "--no-redeliver");
 
     Await.value(
         "the cluster has the setting",
@@ -94,7 +94,7 @@ class KeyspaceCommandTest {
             cluster.node(1).clusterAdministration().settings().toCompletableFuture().join().stream()
                 .map(setting -> setting.key() + " " + setting.value())
                 .toList(),
-        settings -> settings.contains("memdi.keyspaces.queues.redeliver on"));
+        settings -> settings.contains("memdi.keyspaces.queues.redeliver off"));
     drop("queues");
   }
 
@@ -137,8 +137,8 @@ class KeyspaceCommandTest {
         .isEqualTo(
             """
             KEYSPACE  MODE        SHARDS  REPLICAS  DURABILITY  ENGINE  ACK     READ          MERGE  QUOTA    EVICTION  REDELIVER  STATE  KEYS  SIZE
-            default   leader      1       -         memory      memory  quorum  linearizable  -      -        -         -          -      0     0 B
-            carts     leader      2       -         memory      memory  leader  local         -      1.0 MiB  -         -          -      0     0 B
+            default   leader      1       -         memory      memory  quorum  linearizable  -      -        -         on         -      0     0 B
+            carts     leader      2       -         memory      memory  leader  local         -      1.0 MiB  -         on         -      0     0 B
             presence  leaderless  -       -         memory      memory  quorum  one           last   -        -         -          -      1     6 B
             """);
 

@@ -1,5 +1,8 @@
 package dev.memdi.edge.resp;
 
+import java.util.concurrent.ThreadLocalRandom;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -93,8 +96,8 @@ class PopRepliesTest {
   @BeforeAll
   static void serve() {
     router = new HeldPops();
-    port = serve("");
-    redelivering = serve("memdi.cluster.redeliver = on");
+    port = serve("memdi.cluster.redeliver = off");
+    redelivering = serve("");
     other = new RawRespClient(port);
   }
 
@@ -161,6 +164,28 @@ class PopRepliesTest {
     assertThat(router.reports).containsExactly("FAILED ticket");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void returnedElementsKeepTheDeadlineThatNoClientSees(boolean redelivers) throws Exception {
+    other.call("EXPIRE", KEY, "1000");
+    String deadline = other.call("PEXPIRETIME", KEY);
+    try (RawRespClient client = new RawRespClient(redelivers ? redelivering : port)) {
+      String id = client.call("CLIENT", "ID").replaceAll("\\D", "");
+      client.send("BLPOP", "pops:1", "pops:2", KEY, "0");
+      router.outcomes.take().run();
+      assertThat(client.read()).isEqualTo("[pops:q, a]");
+      client.send("RPOP", KEY, "3");
+      Runnable outcome = router.outcomes.take();
+      try (RawRespClient killer = new RawRespClient(redelivers ? redelivering : port)) {
+        killer.call("CLIENT", "KILL", "ID", id);
+      }
+      outcome.run();
+    }
+
+    Await.value("the list", PopRepliesTest::contents, "[b, c, d]"::equals);
+    assertThat(other.call("PEXPIRETIME", KEY)).isEqualTo(deadline);
+  }
+
   @Test
   void halfClosedClientKeepsItsElement() throws InterruptedException {
     try (RawRespClient client = new RawRespClient(redelivering)) {
@@ -193,7 +218,7 @@ class PopRepliesTest {
 
   private static void assertOneDelivery() {
     Await.that("a report", () -> !router.reports.isEmpty());
-    assertThat(router.reports).singleElement().isIn("SENT ticket", "RECEIVED ticket");
+    assertThat(router.reports).singleElement().isEqualTo("RECEIVED ticket");
   }
 
   @Test
@@ -208,10 +233,43 @@ class PopRepliesTest {
       deaf.getOutputStream().write(("LPOP " + KEY + "\r\n").getBytes(StandardCharsets.UTF_8));
       router.outcomes.take().run();
       other.call("XREAD", "BLOCK", "1200", "STREAMS", "pops:none", "$"); // TCP's own timers
+      deaf.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.UTF_8)); // proves nothing
+      other.call("XREAD", "BLOCK", "100", "STREAMS", "pops:none", "$");
       assertThat(router.reports).isEmpty();
     }
 
     Await.value("the list", PopRepliesTest::contents, before::equals);
+  }
+
+  @Test
+  void callerGetsThePlainReplyAndConfirmsIt() throws InterruptedException {
+    other.call("EXPIRE", KEY, "1000");
+    CompletableFuture<Outcome> answer = new CompletableFuture<>();
+    CompletableFuture<Boolean> received = new CompletableFuture<>();
+    popFor(new CommandSubmission.Recipient(true, () -> false, Pacing.ORDERED, received), answer);
+
+    router.outcomes.take().run();
+
+    assertThat(((Outcome.Done) answer.join()).result())
+        .isEqualTo(new Result.Replied(ReplyValue.text("d")));
+    assertThat(router.reports).containsExactly("SENT ticket");
+    received.complete(true);
+    assertThat(router.reports).containsExactly("SENT ticket", "RECEIVED ticket");
+  }
+
+  private static void popFor(
+      CommandSubmission.Recipient recipient, CompletableFuture<Outcome> answer) {
+    var _ =
+        CommandSubmission.submit(
+            router,
+            /* database= */ 0,
+            List.of(Bytes.utf8("RPOP"), Bytes.utf8(KEY)),
+            1,
+            ThreadLocalRandom.current().nextLong(),
+            pop -> new Request(pop, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofMinutes(1)),
+            1,
+            recipient,
+            answer::complete);
   }
 
   /** HTTP and gRPC go this way. */
@@ -220,17 +278,7 @@ class PopRepliesTest {
     String before = contents();
     AtomicBoolean gone = new AtomicBoolean();
     CompletableFuture<Outcome> answer = new CompletableFuture<>();
-    var _ =
-        CommandSubmission.submit(
-            router,
-            /* database= */ 0,
-            List.of(Bytes.utf8("RPOP"), Bytes.utf8(KEY)),
-            1,
-            1,
-            pop -> new Request(pop, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofMinutes(1)),
-            1,
-            new CommandSubmission.Recipient(true, gone::get, Pacing.ORDERED),
-            answer::complete);
+    popFor(new CommandSubmission.Recipient(true, gone::get, Pacing.ORDERED), answer);
     Runnable outcome = router.outcomes.take();
 
     gone.set(true);

@@ -25,7 +25,7 @@ class ReshardedCommandsTest {
   @AutoClose
   private final RespNode nodes =
       RespNode.start(
-          3, "memdi.cluster { shards = 1, redeliver = on }\nmemdi.resharding.drop-after = 1s");
+          3, "memdi.cluster { shards = 1 }\nmemdi.resharding.drop-after = 1s");
 
   private volatile boolean stopped;
 

@@ -29,6 +29,9 @@ public record Rpc<Q, R>(MethodDescriptor<Q, R> method, Need needs, Handler<Q, R>
       return false;
     }
 
+    /** The socket has taken the whole response. */
+    default void wasSent() {}
+
     /** Its call has ended, so no client gets the result. */
     default void abandon() {
       stopWaiting();

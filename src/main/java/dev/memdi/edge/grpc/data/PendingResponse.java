@@ -1,5 +1,6 @@
 package dev.memdi.edge.grpc.data;
 
+import org.jspecify.annotations.Nullable;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.RefusalKind;
@@ -17,6 +18,7 @@ import java.util.function.Function;
 final class PendingResponse<R> extends CompletableFuture<R>
     implements Consumer<Outcome>, Rpc.Waiting {
   private final Function<Outcome.Done, R> message;
+  private @Nullable CompletableFuture<Boolean> sent; // only commands need it
   private Runnable stop = () -> {};
   private boolean blocks;
   private volatile boolean abandoned;
@@ -44,6 +46,19 @@ final class PendingResponse<R> extends CompletableFuture<R>
   public void abandon() {
     abandoned = true;
     stopWaiting();
+  }
+
+  /** Completes when the socket has taken the response. Call it before the handler returns. */
+  CompletableFuture<Boolean> sent() {
+    sent = new CompletableFuture<>();
+    return sent;
+  }
+
+  @Override
+  public void wasSent() {
+    if (sent != null) {
+      sent.complete(true);
+    }
   }
 
   boolean isAbandoned() {

@@ -349,6 +349,7 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
 
   @Override
   public void onComplete() {
+    waiting.wasSent();
     onCancel();
   }
 

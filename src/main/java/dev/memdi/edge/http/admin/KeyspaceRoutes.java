@@ -176,8 +176,7 @@ public final class KeyspaceRoutes {
   }
 
   private static String listedRedeliver(LiveSettings settings, Keyspace keyspace) {
-    boolean isSet = settings.ofCluster(LiveSettings.redeliverKey(keyspace.name())).isPresent();
-    return settings.redelivers(keyspace) ? "on" : isSet ? "off" : "";
+    return keyspace.isLeaderless() ? "" : settings.redelivers(keyspace) ? "on" : "off";
   }
 
   private static AdminCommand create(RequestContext context) {

@@ -1,5 +1,7 @@
 package dev.memdi.edge.http.data;
 
+import dev.memdi.api.SizeEstimate;
+import java.util.concurrent.TimeUnit;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.access.Need;
@@ -34,6 +36,11 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** {@code POST /command}: runs a Redis command on keys, and returns its reply as JSON. */
 public final class CommandRoute {
+  /** Pekko HTTP does not report when it has sent a response. A small one needs far less time. */
+  private static final int SENT_MILLIS = 25;
+
+  private static final int SMALL = 8 << 10;
+
   private CommandRoute() {}
 
   public static Route route() {
@@ -51,19 +58,27 @@ public final class CommandRoute {
       context.refuseHeaders("If-Match", "If-None-Match");
     }
     Conditions conditions = Conditions.of(context);
+    CompletableFuture<Boolean> sent = new CompletableFuture<>();
     return context
         .json()
         .thenApply(CommandRoute::words)
         .thenCompose(
-            words -> conditions.submit(condition -> run(context, sending, words, condition)))
+            words -> conditions.submit(condition -> run(context, sending, words, condition, sent)))
         .thenApplyAsync(
-            done ->
-                Responses.object(
-                    done.assurance(),
-                    json -> {
-                      json.writeFieldName("reply");
-                      write(json, Responses.result(done, Result.Replied.class).value());
-                    }),
+            done -> {
+              ReplyValue reply = Responses.result(done, Result.Replied.class).value();
+              HttpResponse response =
+                  Responses.object(
+                      done.assurance(),
+                      json -> {
+                        json.writeFieldName("reply");
+                        write(json, reply);
+                      });
+              if (SizeEstimate.of(done.result()) <= SMALL) {
+                sent.completeOnTimeout(true, SENT_MILLIS, TimeUnit.MILLISECONDS);
+              }
+              return response;
+            },
             context.backend().executor());
   }
 
@@ -102,7 +117,8 @@ public final class CommandRoute {
       RequestContext context,
       RequestContext.Sending sending,
       List<Bytes> arguments,
-      Condition condition) {
+      Condition condition,
+      CompletionStage<?> sent) {
     CompletableFuture<Outcome.Done> done = new CompletableFuture<>();
     CommandSubmission.submit(
             sending.router(),
@@ -115,7 +131,7 @@ public final class CommandRoute {
             new CommandSubmission.Recipient(
                 context.backend().settings().redelivers(sending.router().keyspace()),
                 context.clientGone()::isTriggered,
-                Pacing.WAIT),
+                Pacing.WAIT, sent),
             sending.completing(done))
         .ifPresent(call -> {
           HttpBackend backend = context.backend();

@@ -95,7 +95,7 @@ final class KeySizes {
               ? List.of(Bytes.utf8("MEMORY"), Bytes.utf8("USAGE"), name)
               : List.of(Bytes.utf8(counterOf(row).orElseThrow()), name);
       CompletableFuture<?> read =
-          CommandRoute.run(context, sending, arguments, Condition.ALWAYS)
+          CommandRoute.run(context, sending, arguments, Condition.ALWAYS, new CompletableFuture<>())
               .thenAccept(done -> keep(key, done))
               .exceptionally(failure -> {
                 if (failure.getCause() instanceof Rejection refused

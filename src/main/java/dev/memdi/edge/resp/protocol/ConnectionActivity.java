@@ -1,5 +1,9 @@
 package dev.memdi.edge.resp.protocol;
 
+import java.net.InetSocketAddress;
+import java.nio.ByteOrder;
+import java.nio.ByteBuffer;
+import io.netty.channel.unix.RawUnixChannelOption;
 import dev.memdi.edge.output.PacedOutput;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
@@ -16,6 +20,17 @@ import org.jspecify.annotations.Nullable;
  */
 public record ConnectionActivity(Channel channel, RequestQueue inbox, PacedOutput output) {
   private static final int TCP_ESTABLISHED = 1;
+
+  /** Linux's {@code struct tcp_info}, with the offsets of fields. Netty decodes only its start. */
+  private static final RawUnixChannelOption TCP_INFO =
+      new RawUnixChannelOption("TCP_INFO", 6, 11, 216);
+
+  private static final int BACKOFF = 4;
+  private static final int UNACKED = 24;
+  private static final int BYTES_ACKED = 120;
+  private static final int NOTSENT_BYTES = 144;
+  private static final int BYTES_SENT = 200; // 0 before Linux 4.19
+  private static final int BYTES_RETRANS = 208;
 
   /** The socket's file descriptor; -1 if Java does not provide it. */
   public int descriptor() {
@@ -38,21 +53,40 @@ public record ConnectionActivity(Channel channel, RequestQueue inbox, PacedOutpu
     return isInputClosed() || (tcp != null && tcp.state() != TCP_ESTABLISHED);
   }
 
-  /** The state of the bytes that the socket has taken. */
-  public enum Transfer {
-    /** The client's machine has them, or the kernel does not tell. */
-    COMPLETE,
-    UNDER_WAY,
-    /** That machine does not answer, or has no buffer space for them. */
-    STALLED
+  /**
+   * The progress of the bytes that the socket has taken, counted from its start.
+   *
+   * @param arrived those that the client's machine has
+   * @param stalled whether that machine does not answer, or has no buffer space for the rest
+   */
+  public record Transfer(long written, long arrived, boolean stalled) {
+    private static final Transfer COMPLETE = new Transfer(0, Long.MAX_VALUE, false);
   }
 
+  /**
+   * Asks the kernel. Where it does not tell, the bytes count as arrived. A client on this machine
+   * has them once they are sent, which saves the 40 ms by which TCP may delay its acknowledgement.
+   */
   public Transfer transfer() {
-    EpollTcpInfo tcp = tcp();
-    if (tcp != null && tcp.backoff() > 0) {
-      return Transfer.STALLED;
+    ByteBuffer info;
+    try {
+      info = channel instanceof EpollSocketChannel ? channel.config().getOption(TCP_INFO) : null;
+    } catch (ChannelException closed) {
+      info = null;
     }
-    return tcp != null && tcp.unacked() > 0 ? Transfer.UNDER_WAY : Transfer.COMPLETE;
+    if (info == null) {
+      return Transfer.COMPLETE;
+    }
+    info.order(ByteOrder.nativeOrder());
+    long sent = info.getLong(BYTES_SENT) - info.getLong(BYTES_RETRANS);
+    int unsent = info.getInt(NOTSENT_BYTES);
+    boolean stalled = info.get(BACKOFF) != 0;
+    boolean isLocal =
+        channel.remoteAddress() instanceof InetSocketAddress peer
+            && peer.getAddress().isLoopbackAddress();
+    return unsent == 0 && (info.getInt(UNACKED) == 0 || (isLocal && !stalled))
+        ? Transfer.COMPLETE
+        : new Transfer(sent + unsent, sent == 0 ? -1 : info.getLong(BYTES_ACKED), stalled);
   }
 
   private @Nullable EpollTcpInfo tcp() {

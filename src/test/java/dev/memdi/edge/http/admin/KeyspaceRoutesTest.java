@@ -140,8 +140,8 @@ class KeyspaceRoutesTest extends HttpEdgeFixture {
             200,
             "{\"keyspaces\":[{\"keyspace\":\"default\",\"firstShard\":0,\"shards\":3,"
                 + "\"durability\":\"sync\",\"onMajorityLoss\":\"wait\",\"ack\":\"quorum\","
-                + "\"read\":\"linearizable\",\"mode\":\"leader\"},{\"keyspace\":\"cache\",\"firstShard\":3,"
+                + "\"read\":\"linearizable\",\"mode\":\"leader\",\"redeliver\":\"on\"},{\"keyspace\":\"cache\",\"firstShard\":3,"
                 + "\"shards\":3,\"durability\":\"memory\",\"onMajorityLoss\":\"wait\","
-                + "\"ack\":\"leader\",\"read\":\"local\",\"mode\":\"leader\"}]}");
+                + "\"ack\":\"leader\",\"read\":\"local\",\"mode\":\"leader\",\"redeliver\":\"on\"}]}");
   }
 }
