@@ -1,11 +1,11 @@
 package dev.memdi.command;
 
-import dev.memdi.api.feature.Feature;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;

@@ -1,14 +1,14 @@
 package dev.memdi.command;
 
-import dev.memdi.api.codec.LoggedCommand;
-import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
+import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.api.feature.Feature;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The elements that a pop has taken from a list or a sorted set, as the command that returns them.
  *
- * <p>A pop with a <i>ticket</i> stays in its shard until that ticket is confirmed. The seed of a pop
- * tells how its edge follows it: 0 not at all, an odd number as that ticket, and any other without
- * a ticket. Below the level of {@link Feature#RETURN_DEADLINES}, only a pop with a ticket is
- * marked, by the level of {@link Feature#REDELIVERY}. A push with that level is a return, and needs
- * no free memory.
+ * <p>A pop with a <i>ticket</i> stays in its shard until that ticket is confirmed. The seed of a
+ * pop tells how its edge follows it: 0 not at all, an odd number as that ticket, and any other
+ * without a ticket. Below the level of {@link Feature#RETURN_DEADLINES}, only a pop with a ticket
+ * is marked, by the level of {@link Feature#REDELIVERY}. A push with that level is a return, and
+ * needs no free memory.
  *
  * @param push its seed is the pop's ticket, or {@link #NO_TICKET}
  * @param deadline the shard time at which the key was to expire, or {@link #NO_DEADLINE}

@@ -203,7 +203,9 @@ public final class LiveSettings implements Supplier<Settings> {
 
   /** Whether the elements that a dead node has popped from that keyspace go back. */
   public boolean redelivers(Keyspace keyspace) {
-    return inForce.redelivering.contains(keyspace.name());
+    InForce present = inForce; // a new keyspace may serve before its settings are known here
+    boolean isKnown = keyspace.isLeaderless() || present.keyspaces.containsKey(keyspace.name());
+    return present.redelivering.contains(isKnown ? keyspace.name() : Keyspace.DEFAULT);
   }
 
   /** The name of the setting that {@link #redelivers} reads. */

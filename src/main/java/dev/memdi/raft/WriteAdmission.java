@@ -1,12 +1,12 @@
 package dev.memdi.raft;
 
-import dev.memdi.command.PopReceipt;
 import dev.memdi.api.Answers;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.command.PopReceipt;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.raft.RejectedBurst.Reason;
 import dev.memdi.raft.core.RaftCore;

@@ -9,7 +9,6 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.WriteNumber;
 import dev.memdi.api.codec.Allowance;
-import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.api.codec.NumberedRead;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package dev.memdi.store;
 
-import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
@@ -13,6 +12,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.RefusalKind;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;

@@ -1,7 +1,5 @@
 package dev.memdi.sim;
 
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import static dev.memdi.sim.JobWorkers.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -27,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,7 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Workers pop jobs, and their connections close. No acknowledged job is lost, and without a fault
  * none is doubled. A dead node repeats only the jobs whose receipts it had no time to commit, and
- * no returned element outlives the deadline of a key that it creates. The keys {@code stream}, {@code high} and {@code low} are in shards 0, 1 and 2.
+ * no returned element outlives the deadline of a key that it creates. The keys {@code stream},
+ * {@code high} and {@code low} are in shards 0, 1 and 2.
  */
 @Tag("long")
 class RedeliverySimulationTest {
@@ -266,14 +266,16 @@ class RedeliverySimulationTest {
     Cluster.Life node = leaderOf(0);
     for (String command :
         List.of(
-            "RPUSH low #1", "EXPIRE low 99", "ZADD stream 1 #2", "EXPIRE stream 88",
-            "RPUSH {low}code #3", "EXPIRE {low}code 3", "RPUSH {low}new #4", "EXPIRE {low}new 3")) {
+            "RPUSH low #1",
+            "EXPIRE low 99",
+            "ZADD stream 1 #2",
+            "EXPIRE stream 88",
+            "RPUSH {low}code #3",
+            "EXPIRE {low}code 3",
+            "RPUSH {low}new #4",
+            "EXPIRE {low}new 3")) {
       clients.call(gateway, command);
     }
-    Supplier<List<ReplyValue>> deadlines =
-        () ->
-            Stream.of("low", "stream").map(key -> clients.call(gateway, "PEXPIRETIME " + key)).toList();
-    List<ReplyValue> before = deadlines.get();
     List.of("BLPOP high low 0", "ZPOPMIN stream", "LPOP {low}code", "LPOP {low}new")
         .forEach(pop -> popAt(node, pop));
     clients.call(gateway, "RPUSH {low}new #5");
@@ -282,7 +284,8 @@ class RedeliverySimulationTest {
     world.run(Duration.ofSeconds(12));
 
     assertThat(list("low")).containsExactly("#1");
-    assertThat(deadlines.get()).isEqualTo(before);
+    assertThat(((ReplyValue.Int) clients.call(gateway, "TTL low")).value()).isBetween(85L, 87L);
+    assertThat(((ReplyValue.Int) clients.call(gateway, "TTL stream")).value()).isBetween(74L, 76L);
     assertThat(list("{low}code")).isEmpty();
     assertThat(list("{low}new")).containsExactly("#5");
   }

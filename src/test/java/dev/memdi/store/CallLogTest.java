@@ -118,7 +118,7 @@ class CallLogTest {
     String name = DataCommands.of(now.words()).name();
     int level = name.matches("(json|bf)\\..*") ? 9 : LATER_LEVELS.getOrDefault(name, LEVEL);
     CommandCall call =
-        new CommandCall(now.words(), now.keyPositions(), 0, now.epochMillis(), now.seed(), level);
+        new CommandCall(now.words(), now.keyPositions(), 0, now.epochMillis(), 1, level);
     Operation.Write write = new Operation.Steps(List.of(), List.of(new Step.Call(call, true)));
     Result.Many results = (Result.Many) ((Outcome.Done) twins.apply(write)).result();
     assertThat(results.results().getFirst()).as(arguments).isInstanceOf(Result.Replied.class);

@@ -1,8 +1,8 @@
 package dev.memdi.store;
 
-import dev.memdi.api.Bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -53,7 +53,9 @@ class UnconfirmedPopsTest {
   }
 
   private List<Result> contents() {
-    return Stream.of("LRANGE l 0 -1", "ZRANGE z 0 -1 WITHSCORES", "PEXPIRETIME l", "PEXPIRETIME z").map(this::run).toList();
+    return Stream.of("LRANGE l 0 -1", "ZRANGE z 0 -1 WITHSCORES", "PEXPIRETIME l", "PEXPIRETIME z")
+        .map(this::run)
+        .toList();
   }
 
   @ParameterizedTest

@@ -139,9 +139,10 @@ public final class KeyspaceCommand extends CommandGroup {
 
     @Option(
         names = "--redeliver",
-negatable = true,
-description = "Return the popped jobs of a node that dies, which may then run twice. Default: on.")
-private Optional<Boolean> redeliver = Optional.empty();
+        negatable = true,
+        description =
+            "Return the popped jobs of a node that dies, which may then run twice. Default: on.")
+    private Optional<Boolean> redeliver = Optional.empty();
 
     @Mixin private QuotaOptions quota = new QuotaOptions();
 

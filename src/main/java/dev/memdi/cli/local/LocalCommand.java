@@ -130,9 +130,10 @@ public final class LocalCommand extends Subcommand {
 
   @Option(
       names = "--redeliver",
-negatable = true,
-description = "Return the popped jobs of a node that dies, which may then run twice. Default: on.")
-private Optional<Boolean> redeliver = Optional.empty();
+      negatable = true,
+      description =
+          "Return the popped jobs of a node that dies, which may then run twice. Default: on.")
+  private Optional<Boolean> redeliver = Optional.empty();
 
   @Option(
       names = "--secure",

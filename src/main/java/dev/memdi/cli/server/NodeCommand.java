@@ -173,9 +173,10 @@ public final class NodeCommand extends Subcommand {
 
   @Option(
       names = "--redeliver",
-negatable = true,
-description = "Return the popped jobs of a node that dies, which may then run twice. Default: on (memdi.cluster.redeliver).")
-private Optional<Boolean> redeliver = Optional.empty();
+      negatable = true,
+      description =
+          "Return the popped jobs of a node that dies, which may then run twice. Default: on (memdi.cluster.redeliver).")
+  private Optional<Boolean> redeliver = Optional.empty();
 
   @Option(
       names = "--warm-up",
@@ -282,7 +283,8 @@ private Optional<Boolean> redeliver = Optional.empty();
     durability.ifPresent(
         chosen -> flags.with(DURABILITY, NodeOptions.DurabilityWord.of(chosen), "--durability"));
     engine.ifPresent(name -> flags.with("memdi.cluster.engine", name, "--engine"));
-    redeliver.ifPresent(on -> flags.with("memdi.cluster.redeliver", on, on ? "--redeliver" : "--no-redeliver"));
+    redeliver.ifPresent(
+        on -> flags.with("memdi.cluster.redeliver", on, on ? "--redeliver" : "--no-redeliver"));
     warmUp.ifPresent(time -> flags.with("memdi.node.warm-up", time, "--warm-up"));
     settings.forEach(flags::set);
     Config whole = flags.read(file);

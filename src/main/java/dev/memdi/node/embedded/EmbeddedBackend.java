@@ -1,6 +1,5 @@
 package dev.memdi.node.embedded;
 
-import dev.memdi.routing.Pacing;
 import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.admin.QuorumRead;
 import dev.memdi.api.Bytes;
@@ -23,6 +22,7 @@ import dev.memdi.config.LiveSettings;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.FeatureCheck;
+import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.command.CommandSubmission;
 import java.time.Duration;
@@ -81,7 +81,8 @@ public record EmbeddedBackend(
             seed,
             options,
             Integer.MAX_VALUE,
-            new CommandSubmission.Recipient(live.redelivers(router.keyspace()), () -> false, Pacing.ORDERED),
+            new CommandSubmission.Recipient(
+                live.redelivers(router.keyspace()), () -> false, Pacing.ORDERED),
             answer);
     return () ->
         waiting.ifPresent(call -> call.end(RefusalKind.CANCELLED_BY_APPLICATION.unavailable()));

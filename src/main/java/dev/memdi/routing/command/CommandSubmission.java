@@ -1,7 +1,5 @@
 package dev.memdi.routing.command;
 
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CompletableFuture;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -20,6 +18,8 @@ import dev.memdi.routing.Router;
 import dev.memdi.routing.Submission;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -106,7 +106,8 @@ public final class CommandSubmission {
       }
       whenDone.accept(fails ? new Outcome.Refused(BlockingCall.CANCELLED) : plain(step, outcome));
       if (popped != null && !fails) {
-        var _ = recipient.received().thenRun(() -> router.report(List.of(popped), Delivery.RECEIVED));
+        var _ =
+            recipient.received().thenRun(() -> router.report(List.of(popped), Delivery.RECEIVED));
       }
     };
   }

@@ -1,8 +1,5 @@
 package dev.memdi.edge.resp;
 
-import java.util.concurrent.ThreadLocalRandom;
-import dev.memdi.api.ReplyValue;
-import dev.memdi.api.Result;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -12,7 +9,9 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
+import dev.memdi.api.Result;
 import dev.memdi.command.Popped;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.Delivery;
@@ -34,6 +33,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;

@@ -24,8 +24,7 @@ import org.junit.jupiter.api.Test;
 class ReshardedCommandsTest {
   @AutoClose
   private final RespNode nodes =
-      RespNode.start(
-          3, "memdi.cluster { shards = 1 }\nmemdi.resharding.drop-after = 1s");
+      RespNode.start(3, "memdi.cluster { shards = 1 }\nmemdi.resharding.drop-after = 1s");
 
   private volatile boolean stopped;
 

@@ -115,7 +115,10 @@ public final class KeyValueService {
             operation -> request(call, router, operation, request.getAck(), request.getRead()),
             call.limits().batchOperations(),
             new CommandSubmission.Recipient(
-                call.settings().redelivers(router.keyspace()), response::isAbandoned, Pacing.WAIT, response.sent()),
+                call.settings().redelivers(router.keyspace()),
+                response::isAbandoned,
+                Pacing.WAIT,
+                response.sent()),
             response)
         .ifPresent(waiting -> {
           var timer =

@@ -1,6 +1,5 @@
 package dev.memdi.edge.grpc.data;
 
-import org.jspecify.annotations.Nullable;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.RefusalKind;
@@ -10,6 +9,7 @@ import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The response to an operation. One object is both the router's callback and the result of the

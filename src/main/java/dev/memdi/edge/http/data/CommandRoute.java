@@ -1,7 +1,5 @@
 package dev.memdi.edge.http.data;
 
-import dev.memdi.api.SizeEstimate;
-import java.util.concurrent.TimeUnit;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.access.Need;
@@ -11,6 +9,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
+import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
 import dev.memdi.edge.http.route.HttpBackend;
 import dev.memdi.edge.http.route.Json;
@@ -30,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -131,7 +131,8 @@ public final class CommandRoute {
             new CommandSubmission.Recipient(
                 context.backend().settings().redelivers(sending.router().keyspace()),
                 context.clientGone()::isTriggered,
-                Pacing.WAIT, sent),
+                Pacing.WAIT,
+                sent),
             sending.completing(done))
         .ifPresent(call -> {
           HttpBackend backend = context.backend();

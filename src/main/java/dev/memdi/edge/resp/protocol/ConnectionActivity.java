@@ -1,16 +1,16 @@
 package dev.memdi.edge.resp.protocol;
 
-import java.net.InetSocketAddress;
-import java.nio.ByteOrder;
-import java.nio.ByteBuffer;
-import io.netty.channel.unix.RawUnixChannelOption;
 import dev.memdi.edge.output.PacedOutput;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.epoll.EpollTcpInfo;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.channel.unix.RawUnixChannelOption;
 import io.netty.channel.unix.UnixChannel;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
