@@ -80,6 +80,11 @@ public record TlsSettings(
         "needs memdi.tls.clients = on, because clients without TLS show no certificate",
         "memdi.tls.clients");
     problems.expect(
+        clientCertificates != ClientCertificates.REQUIRED || any,
+        "memdi.tls.client-certificates",
+        clientCertificates,
+        "needs memdi.tls.cert-file, because without TLS no client shows a certificate");
+    problems.expect(
         DNS_NAME.matcher(nodeName).matches(),
         "memdi.tls.node-name",
         nodeName,

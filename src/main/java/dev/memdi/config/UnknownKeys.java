@@ -80,7 +80,7 @@ final class UnknownKeys {
   }
 
   /** The Levenshtein distance. */
-  private static int distance(String a, String b) {
+  static int distance(String a, String b) {
     int[] row = new int[b.length() + 1];
     for (int j = 0; j <= b.length(); j++) {
       row[j] = j;

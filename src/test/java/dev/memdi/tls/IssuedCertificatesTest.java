@@ -202,6 +202,15 @@ class IssuedCertificatesTest {
   }
 
   @Test
+  void requiredClientCertificatesNeedTls() {
+    settings.clear();
+    settings.put("client-certificates", "required");
+
+    assertThatThrownBy(this::read)
+        .hasMessageContainingAll("memdi.tls.client-certificates", "needs memdi.tls.cert-file");
+  }
+
+  @Test
   void secondCertificateNeedsItsKey() throws Exception {
     write("server-cert-file", List.of(node));
 

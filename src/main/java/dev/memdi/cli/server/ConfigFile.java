@@ -12,6 +12,7 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValue;
 import dev.memdi.api.TextFile;
+import dev.memdi.config.MisplacedKeys;
 import dev.memdi.config.RedisConfText;
 import java.io.File;
 import java.io.IOException;
@@ -26,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the configuration file of {@code --config}, and checks it for likely mistakes. */
 public final class ConfigFile {
-  private static final String SECTION = "memdi";
   private static final List<String> EXTENSIONS = List.of(".conf", ".json", ".properties");
   private static final int MAX_INCLUDE_DEPTH = 50;
 
@@ -35,8 +35,8 @@ public final class ConfigFile {
   /**
    * Reads the file without resolving its references.
    *
-   * @throws ConfigException with one line that says why the file cannot be read, or where it is not
-   *     HOCON
+   * @throws ConfigException with one line that says why the file cannot be read, or where it is
+   *     wrong
    */
   public static Config read(Path file) {
     if (!Files.exists(file)) {
@@ -49,7 +49,9 @@ public final class ConfigFile {
       throw new ConfigException.Generic(
           "--config %s: user %s cannot read it".formatted(file, System.getProperty("user.name")));
     }
-    return parse(file, 0);
+    Config read = parse(file, 0);
+    MisplacedKeys.refuse(read);
+    return read;
   }
 
   /** HOCON's own reader would replace invalid bytes, and not end a comment at a lone CR. */
@@ -73,26 +75,11 @@ public final class ConfigFile {
             .setIncluder(new Includes(file, depth + 1, null)));
   }
 
-  /** Lists settings that have no effect but were probably meant to have one. */
+  /** Warns of a file that was probably meant to have settings. */
   public static List<String> warnings(Path file, Config read) {
-    ConfigObject root = read.root();
-    List<String> warnings = new ArrayList<>();
-    if (root.isEmpty()) {
-      warnings.add(file + " has no settings: all defaults apply");
-    }
-    ConfigObject sections = ConfigFactory.defaultReferenceUnresolved().getObject(SECTION);
-    for (Map.Entry<String, ConfigValue> entry : root.entrySet()) {
-      if (sections.containsKey(entry.getKey())) {
-        warnings.add(
-            "%s sets '%s', which memdi does not read: did you mean %s.%s?"
-                .formatted(
-                    entry.getValue().origin().description(),
-                    entry.getKey(),
-                    SECTION,
-                    entry.getKey()));
-      }
-    }
-    return warnings;
+    return read.root().isEmpty()
+        ? List.of(file + " has no settings: all defaults apply")
+        : List.of();
   }
 
   /** Reads the files that {@code parent} includes, and leaves all else to HOCON's includer. */
@@ -106,14 +93,28 @@ public final class ConfigFile {
     @Override
     public ConfigObject include(ConfigIncludeContext context, String name) {
       return read(parent.resolveSibling(name).toString())
-          .orElseGet(() -> requireNonNull(standard).include(context, name));
+          .orElseGet(() -> resource(context, name));
     }
 
     @Override
     public ConfigObject includeFile(ConfigIncludeContext context, File file) {
-      return read(file.getPath())
-          .orElseGet(
-              () -> ((ConfigIncluderFile) requireNonNull(standard)).includeFile(context, file));
+      return read(file.getPath()).orElseThrow(() -> missing(file.getPath()));
+    }
+
+    /** HOCON would skip a missing file, and with it such settings as those of TLS. */
+    private ConfigException missing(String name) {
+      return new ConfigException.Generic(
+          "--config %s includes %s, which user %s cannot find"
+              .formatted(parent, name, System.getProperty("user.name")));
+    }
+
+    private ConfigObject resource(ConfigIncludeContext context, String name) {
+      try {
+        return requireNonNull(standard)
+            .include(context.setParseOptions(context.parseOptions().setAllowMissing(false)), name);
+      } catch (ConfigException.IO e) {
+        throw missing(name);
+      }
     }
 
     /** In HOCON, a name without an extension stands for the files of all three formats. */

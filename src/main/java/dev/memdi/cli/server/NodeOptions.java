@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValueFactory;
 import dev.memdi.api.Durability;
+import dev.memdi.config.MisplacedKeys;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -35,6 +36,7 @@ public final class NodeOptions {
   /** Adds the value of a {@code --set}. */
   void set(Setting setting) {
     with(setting.key() + " = " + setting.value(), "--set " + setting.key());
+    MisplacedKeys.refuse(flags);
   }
 
   /** Reports errors in the configuration as errors in the command line, without a stack trace. */

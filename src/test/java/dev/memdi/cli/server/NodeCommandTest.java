@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -181,14 +183,35 @@ class NodeCommandTest {
   }
 
   @Test
-  void settingsWithoutEffectCauseAWarning() {
-    String where = "String: 1";
-
+  void emptyFileCausesAWarning() {
     assertThat(warnings("")).containsExactly("a.conf has no settings: all defaults apply");
-    assertThat(warnings("node.name = a"))
-        .containsExactly(
-            where + " sets 'node', which memdi does not read: did you mean memdi.node?");
-    assertThat(warnings("mine = 1, memdi.node.name = ${mine}")).isEmpty();
+    assertThat(warnings("memdi.node.name = a")).isEmpty();
+  }
+
+  @Test
+  void settingOutsideOfItsSectionIsRefused() {
+    Path file = directory.resolve("a.conf");
+    Map.of(
+            "tls.cert-file", "did you mean memdi.tls?",
+            "memdy.access.file", "did you mean memdi?",
+            "MEMDI.access.file", "did you mean memdi?",
+            "\"memdi.access.file\"", "did you mean memdi.access.file, without quotes?")
+        .forEach((key, advice) -> {
+          assertThat(refuse("--set=" + key + "=x")).contains(advice);
+          assertThat(refuse("--config=" + write(file, "memdi {}\n" + key + " = x")))
+              .contains(file + ": 2", advice);
+        });
+
+    write(file, "mine = a, media = b, my-plugin.class = c, memdi.node.name = ${mine}");
+    assertThat(start("--config=" + file).getString("memdi.node.name")).isEqualTo("a");
+  }
+
+  private static Path write(Path file, String text) {
+    try {
+      return Files.writeString(file, text);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Test
@@ -199,7 +222,7 @@ class NodeCommandTest {
 
     for (String include :
         List.of("\"inner\"", "\"middle.conf\"", "required(file(\"" + inner + "\"))")) {
-      Files.writeString(outer, "include \"absent.conf\"\ninclude " + include);
+      Files.writeString(outer, "include " + include);
       Files.writeString(inner, "\ufeffmemdi.a = für");
       assertThat(ConfigFile.read(outer).getString("memdi.a")).isEqualTo("für");
 
@@ -228,8 +251,14 @@ class NodeCommandTest {
 
   @Test
   void missingOrCyclicIncludeIsRefused() throws Exception {
-    Path file = Files.writeString(directory.resolve("a.conf"), "include required(\"absent.conf\")");
-    assertThat(refuse("--config=" + file)).contains("absent.conf");
+    Path file = directory.resolve("a.conf");
+    for (String name :
+        List.of("required(\"absent.conf\")", "\"absent.conf\"", "\"absent\"", "file(\"absent\")")) {
+      Files.writeString(file, "include " + name);
+      assertThat(refuse("--config=" + file)).contains(file + " includes absent");
+    }
+    Files.writeString(file, "include \"memdi-pekko.conf\"");
+    assertThat(ConfigFile.read(file).root()).as("from the class path").containsKey("pekko");
 
     Files.writeString(file, "include \"a.conf\"");
     assertThat(refuse("--config=" + file)).contains(file + ": its includes form a cycle");
