@@ -64,6 +64,9 @@ public interface Channels {
 
     long subscribers(Subscribed kind, Bytes name);
 
+    /** Messages on the channels with this prefix may have been lost. */
+    void missed(Bytes prefix);
+
     /** Whether that many times the limit of messages waits for the subscribers' threads. */
     default boolean isCongested(Origin origin, int times) {
       return false;

@@ -245,8 +245,11 @@ public final class ClusterChannels implements Channels, Peers.StatefulService {
         var _ = deliver(note.kind() == SHARD_MESSAGE, note.name(), note.body(), Origin.OTHER_NODE);
       }
       case STATE_BEGINS -> {
-        others.put(from, new Counts());
+        Counts earlier = others.put(from, new Counts());
         distinct.clear();
+        if (earlier != null && earlier.isComplete) { // a node greets again after it dropped notes
+          listeners.forEach(listener -> listener.missed(Bytes.EMPTY));
+        }
       }
       case STATE_ENDS -> countsOf(from).isComplete = true;
       default -> distinct.set(countsOf(from), KINDS.get(note.kind()), note.name(), note.number());

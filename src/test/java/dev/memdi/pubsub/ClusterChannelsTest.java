@@ -41,6 +41,7 @@ class ClusterChannelsTest {
     final Map<Map.Entry<Subscribed, Bytes>, Long> subscribers = new HashMap<>();
     boolean isSubscribed;
     boolean isBehind;
+    int losses;
 
     Node(Peers peers, boolean countsOthers) {
       this.peers = peers;
@@ -67,6 +68,11 @@ class ClusterChannelsTest {
     @Override
     public long subscribers(Subscribed kind, Bytes name) {
       return subscribers.getOrDefault(Map.entry(kind, name), 0L);
+    }
+
+    @Override
+    public void missed(Bytes prefix) {
+      losses++;
     }
 
     @Override
@@ -118,6 +124,7 @@ class ClusterChannelsTest {
     network.settle();
     nodes.forEach(
         node -> assertThat(node.received).as("%s, seed %d", ORDER, seed).isEqualTo(node.expected));
+    assertThat(nodes).as("no false alarm, seed %d", seed).allMatch(node -> node.losses == 0);
   }
 
   @Test
@@ -244,6 +251,7 @@ class ClusterChannelsTest {
     network.setCutOff("c", false);
     network.settle();
     assertThat(c.received.size()).isEqualTo(9);
+    assertThat(nodes).extracting(node -> node.losses).containsExactly(0, 0, 1);
     assertThat(c.channels.subscribers(Subscribed.CHANNELS, NEWS)).isEqualTo(2);
   }
 

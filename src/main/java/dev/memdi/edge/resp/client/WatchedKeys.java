@@ -141,8 +141,8 @@ public final class WatchedKeys {
   }
 
   /**
-   * Continues with {@code rest}, unless a {@code WATCH} has failed, or an absent key has existed
-   * since it was watched.
+   * Continues with {@code rest}, unless a {@code WATCH} has failed, or an absent key may have
+   * existed since it was watched.
    */
   public Plan ifIntact(Client client, Supplier<Plan> rest) {
     if (hasFailed) {
@@ -154,9 +154,10 @@ public final class WatchedKeys {
             absent.removeLast(),
             Consistency.LINEARIZABLE,
             client,
-            _ -> {
-              // The shards of a later generation do not know what happened before the switch.
-              hasFailed = client.router().keyspace().first() != generation;
+            present -> {
+              // The history may not reach back to WATCH, and never does beyond a resharding.
+              hasFailed =
+                  present.equals(Revision.NONE) || client.router().keyspace().first() != generation;
               return ifIntact(client, rest);
             });
   }

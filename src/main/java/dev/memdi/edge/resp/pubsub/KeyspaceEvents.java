@@ -24,9 +24,10 @@ import java.util.stream.IntStream;
  * Publishes keyspace notifications to this node's clients. While notifications are on, it watches
  * all shards of the keyspace in which connections start. So every node publishes each change once,
  * in the order of the shard, wherever it was made. A client receives events only for keys that its
- * user may read. Changes that the history no longer holds are left out.
+ * user may read. If the history no longer holds a change, the subscribers are disconnected.
  */
 public final class KeyspaceEvents {
+  private static final Bytes ALL_CHANNELS = Bytes.utf8("__key");
   private static final List<Bytes> KEYSPACE = channels("__keyspace@");
   private static final List<Bytes> KEYEVENT = channels("__keyevent@");
   private static final Executor LATER =
@@ -105,13 +106,23 @@ public final class KeyspaceEvents {
       if (subscriptions.isCongested(Origin.CHANGE, 1) && !isStale(number)) {
         LATER.execute(() -> poll(shard, from));
       } else {
-        polls.poll(generation, shard, from, this::arrived, next -> continueAt(number, next));
+        polls.poll(generation, shard, from, this::arrived, this::continued);
       }
+    }
+
+    private void continued(Continuation next) {
+      if (next.isAtPresent() && !isStale(number)) {
+        subscriptions.missed(ALL_CHANNELS);
+      }
+      continueAt(number, next);
     }
 
     private void arrived(Changes page) {
       if (isStale(number)) {
         return;
+      }
+      if (page.gap() && router.hasLeaders()) { // a partition also has one when its replica moves
+        subscriptions.missed(ALL_CHANNELS);
       }
       page.events().forEach(KeyspaceEvents.this::publish);
       if (!Continuation.isLastPage(page) || ended.incrementAndGet() >= generation.shards()) {

@@ -13,6 +13,7 @@ import dev.memdi.pubsub.Channels;
 import dev.memdi.pubsub.Channels.Origin;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,9 +24,12 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The channels that this node's clients are subscribed to. Thread-safe. */
 public final class Subscriptions implements Channels.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
   private static final Bytes MESSAGE = ChannelKind.CHANNEL.message();
   private static final Bytes PMESSAGE = ChannelKind.PATTERN.message();
   private static final Bytes SMESSAGE = ChannelKind.SHARD.message();
@@ -194,6 +198,24 @@ public final class Subscriptions implements Channels.Listener {
     @Override
     public void tell(Bytes message, Origin origin) {
       all.forEach(match -> match.tell(message, of.queueOf(origin)));
+    }
+  }
+
+  /** As in Redis, a subscriber learns of lost messages by the end of its connection. */
+  @Override
+  public void missed(Bytes prefix) {
+    Set<Client> affected = new HashSet<>();
+    for (Subscribed kind : Subscribed.values()) {
+      of(kind).forEach((name, clients) -> {
+        if (name.startsWith(prefix)
+            || (kind == Subscribed.PATTERNS && prefix.startsWith(Glob.of(name).prefix()))) {
+          affected.addAll(clients);
+        }
+      });
+    }
+    if (!affected.isEmpty()) {
+      LOG.warn("disconnected {} subscribers, since this node has missed messages", affected.size());
+      affected.forEach(Client::close);
     }
   }
 

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** {@code CLIENT KILL}: closes the connections that match an address or all of several filters. */
@@ -26,16 +27,18 @@ final class ClientKill {
   static Plan plan(Call call) {
     Set<String> users = new HashSet<>(Set.of(UserRules.DEFAULT));
     call.backend().users().forEach(user -> users.add(user.name()));
-    var _ = filters(call.words(), users::contains);
-    return ClusterClients.plan(
-        call,
-        ClusterClients.Question.KILL,
+    boolean revokes = filters(call.words(), users::contains).containsKey("user");
+    Function<List<Bytes>, Reply> reply =
         answers -> {
           long killed = ClusterClients.sum(answers);
           return call.size() > 3
               ? Reply.integer(killed)
               : killed > 0 ? Reply.OK : Reply.error("ERR No such client");
-        });
+        };
+    // A connection that is left out would keep the permissions of a withdrawn password.
+    return revokes && !call.redirects()
+        ? ClusterClients.planForAll(call, ClusterClients.Question.KILL, reply)
+        : ClusterClients.plan(call, ClusterClients.Question.KILL, reply);
   }
 
   /** Validates the filters. As in Redis, a repeated filter replaces the earlier one. */

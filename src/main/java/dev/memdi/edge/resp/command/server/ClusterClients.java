@@ -1,9 +1,11 @@
 package dev.memdi.edge.resp.command.server;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.NodeId;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.cluster.peer.PeerNote;
+import dev.memdi.cluster.peer.Peers;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.client.Clients;
@@ -62,6 +64,26 @@ public final class ClusterClients {
         whenDone -> ask(call, question, answers -> whenDone.accept(reply.apply(answers))));
   }
 
+  /** Like {@link #plan}, but the reply is an error unless every node has answered. */
+  static Plan.Later planForAll(Call call, Question question, Function<List<Bytes>, Reply> reply) {
+    Peers peers = call.backend().clients().peers();
+    return new Plan.Later(whenDone -> {
+      Bytes own = answer(question, call.words(), call.client().id(), 0, call.backend());
+      peers.ask(
+          note(question, call.words(), 0),
+          others -> {
+            List<String> silent =
+                peers.nodes().stream().filter(it -> !others.containsKey(it)).map(NodeId::name).toList();
+            whenDone.accept(
+                silent.isEmpty()
+                    ? reply.apply(withOwn(own, others.values()))
+                    : Reply.error(
+                        "UNKNOWN connections may remain at the nodes %s, which did not answer: repeat the command"
+                            .formatted(silent)));
+          });
+    });
+  }
+
   /** The fields of {@code INFO} that count this node's clients. */
   static Map<String, Long> census(Clients clients) {
     Map<String, Long> fields = new LinkedHashMap<>();
@@ -107,20 +129,8 @@ public final class ClusterClients {
       Call call, Question question, List<Bytes> sent, Consumer<List<Bytes>> whenDone) {
     long limit = question == Question.LIST ? call.backend().live().limits().message() : 0;
     Bytes own = answer(question, sent, call.client().id(), limit, call.backend());
-    Consumer<Collection<Bytes>> withOwn =
-        others ->
-            whenDone.accept(
-                Stream.concat(Stream.of(own), others.stream().filter(one -> one.length() > 0))
-                    .toList());
-    ByteWriter arguments = new ByteWriter();
-    arguments.putList(sent, arguments::putBytes);
-    PeerNote note =
-        new PeerNote(
-            PeerNote.Topic.CLIENTS,
-            QUESTIONS.indexOf(question),
-            limit,
-            Bytes.EMPTY,
-            arguments.toBytes());
+    Consumer<Collection<Bytes>> withOwn = others -> whenDone.accept(withOwn(own, others));
+    PeerNote note = note(question, sent, limit);
     Clients clients = call.backend().clients();
     if (call.redirects() && question != Question.PAUSED) {
       withOwn.accept(List.of());
@@ -129,6 +139,18 @@ public final class ClusterClients {
     } else {
       clients.peers().ask(note, others -> withOwn.accept(others.values()));
     }
+  }
+
+  private static PeerNote note(Question question, List<Bytes> sent, long limit) {
+    ByteWriter arguments = new ByteWriter();
+    arguments.putList(sent, arguments::putBytes);
+    return new PeerNote(
+        PeerNote.Topic.CLIENTS, QUESTIONS.indexOf(question), limit, Bytes.EMPTY, arguments.toBytes());
+  }
+
+  /** A node without a Redis port answers with no bytes. */
+  private static List<Bytes> withOwn(Bytes own, Collection<Bytes> others) {
+    return Stream.concat(Stream.of(own), others.stream().filter(one -> one.length() > 0)).toList();
   }
 
   /** {@code asker} is the ID of the client that has sent the arguments; 0 at the other nodes. */
