@@ -10,7 +10,6 @@ import com.typesafe.config.ConfigIncluder;
 import com.typesafe.config.ConfigIncluderFile;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
-import com.typesafe.config.ConfigValue;
 import dev.memdi.api.TextFile;
 import dev.memdi.config.MisplacedKeys;
 import dev.memdi.config.RedisConfText;
@@ -18,9 +17,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -92,8 +89,7 @@ public final class ConfigFile {
 
     @Override
     public ConfigObject include(ConfigIncludeContext context, String name) {
-      return read(parent.resolveSibling(name).toString())
-          .orElseGet(() -> resource(context, name));
+      return read(parent.resolveSibling(name).toString()).orElseGet(() -> resource(context, name));
     }
 
     @Override

@@ -115,7 +115,8 @@ class AuditOutcomesTest {
         RawRespClient operator = node.raw(0);
         RawRespClient saver = node.raw(0)) {
       beginSaveWithoutMajority(node, operator, saver);
-      assertThat(operator.call("CLIENT", "KILL", "USER", "auditor")).startsWith("-UNKNOWN"); // the others are cut off
+      assertThat(operator.call("CLIENT", "KILL", "USER", "auditor"))
+          .startsWith("-UNKNOWN"); // the others are cut off
       node.restart(1);
       Await.that("SAVE has a line", () -> !lines().isEmpty());
     }

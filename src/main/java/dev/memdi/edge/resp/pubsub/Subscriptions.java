@@ -206,12 +206,13 @@ public final class Subscriptions implements Channels.Listener {
   public void missed(Bytes prefix) {
     Set<Client> affected = new HashSet<>();
     for (Subscribed kind : Subscribed.values()) {
-      of(kind).forEach((name, clients) -> {
-        if (name.startsWith(prefix)
-            || (kind == Subscribed.PATTERNS && prefix.startsWith(Glob.of(name).prefix()))) {
-          affected.addAll(clients);
-        }
-      });
+      of(kind)
+          .forEach((name, clients) -> {
+            if (name.startsWith(prefix)
+                || (kind == Subscribed.PATTERNS && prefix.startsWith(Glob.of(name).prefix()))) {
+              affected.addAll(clients);
+            }
+          });
     }
     if (!affected.isEmpty()) {
       LOG.warn("disconnected {} subscribers, since this node has missed messages", affected.size());

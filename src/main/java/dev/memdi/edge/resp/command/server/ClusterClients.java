@@ -73,7 +73,10 @@ public final class ClusterClients {
           note(question, call.words(), 0),
           others -> {
             List<String> silent =
-                peers.nodes().stream().filter(it -> !others.containsKey(it)).map(NodeId::name).toList();
+                peers.nodes().stream()
+                    .filter(it -> !others.containsKey(it))
+                    .map(NodeId::name)
+                    .toList();
             whenDone.accept(
                 silent.isEmpty()
                     ? reply.apply(withOwn(own, others.values()))
@@ -145,7 +148,11 @@ public final class ClusterClients {
     ByteWriter arguments = new ByteWriter();
     arguments.putList(sent, arguments::putBytes);
     return new PeerNote(
-        PeerNote.Topic.CLIENTS, QUESTIONS.indexOf(question), limit, Bytes.EMPTY, arguments.toBytes());
+        PeerNote.Topic.CLIENTS,
+        QUESTIONS.indexOf(question),
+        limit,
+        Bytes.EMPTY,
+        arguments.toBytes());
   }
 
   /** A node without a Redis port answers with no bytes. */
