@@ -1555,8 +1555,8 @@ paths:
       summary: Create a keyspace while the cluster runs
       description: >-
         Settings that are not given are those of the keyspace `default`. With `mode=leaderless`,
-        they have the same defaults as in the configuration, and `shards`, `on-majority-loss` and quotas
-        are refused. Repeating the request changes nothing.
+        that holds only for the durability, and the others have the same defaults as in the configuration;
+        `shards`, `on-majority-loss` and quotas are refused. Repeating the request changes nothing.
       parameters:
         - {name: name, in: path, required: true, description: The name of the keyspace, schema: {type: string}}
         - {name: mode, in: query, description: How the nodes agree on the keys, schema: {type: string, enum: [leader, leaderless], default: leader}}

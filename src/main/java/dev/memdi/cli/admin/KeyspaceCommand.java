@@ -51,7 +51,7 @@ public final class KeyspaceCommand extends CommandGroup {
       abbreviateSynopsis = true,
       description = {
         "Creates a keyspace. No node has to restart. Settings that are not given are those of the"
-            + " keyspace default. A leaderless keyspace has defaults of its own.",
+            + " keyspace default. A leaderless keyspace takes only the durability from it.",
         "",
         "  memdi keyspace create orders --shards 4 --durability sync",
         "  memdi keyspace create carts --mode leaderless --merge siblings",
