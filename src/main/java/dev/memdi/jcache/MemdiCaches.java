@@ -245,7 +245,8 @@ public final class MemdiCaches implements CacheManager {
   }
 
   private static String shown(String uri) {
-    return uri.replaceFirst("//[^/]*@", "//");
+    // the client accepts a secret with a slash, as Base64 has them
+    return uri.replaceFirst(uri.startsWith("memdi") ? "//.*@" : "//[^/]*@", "//");
   }
 
   @Override

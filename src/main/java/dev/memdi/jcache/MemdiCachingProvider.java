@@ -2,6 +2,7 @@ package dev.memdi.jcache;
 
 import dev.memdi.KeyValues;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +68,13 @@ public final class MemdiCachingProvider implements CachingProvider {
 
   @Override
   public URI getDefaultURI() {
-    return URI.create(System.getProperty(URI_PROPERTY, "memdi://127.0.0.1:6379"));
+    try {
+      return new URI(System.getProperty(URI_PROPERTY, "memdi://127.0.0.1:6379"));
+    } catch (URISyntaxException e) { // its message quotes the secret
+      throw new IllegalArgumentException(
+          "%s is no URI: %s. Percent-encode the user and the secret"
+              .formatted(URI_PROPERTY, e.getReason()));
+    }
   }
 
   @Override

@@ -14,6 +14,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,6 +54,29 @@ class MemdiCachesTest {
     Properties properties = new Properties();
     properties.putAll(settings);
     return MemdiCachingProvider.over(cluster.keyValues(node), properties);
+  }
+
+  @Test
+  void errorsShowNoSecretThatHasASlash() {
+    URI uri = URI.create("memdi://shop:top/secret@127.0.0.1:1");
+    MemdiCaches caches = new MemdiCachingProvider().getCacheManager(uri, null);
+    caches.close();
+
+    assertThatThrownBy(caches::getCacheNames)
+        .hasMessage("the caches at memdi://127.0.0.1:1 are closed");
+  }
+
+  @Test
+  void errorForAMalformedUriShowsNoSecret() {
+    System.setProperty(MemdiCachingProvider.URI_PROPERTY, "memdi://shop:hidden^@127.0.0.1:1");
+    try {
+      assertThatThrownBy(new MemdiCachingProvider()::getDefaultURI)
+          .hasMessageContaining("Percent-encode")
+          .hasMessageNotContaining("hidden")
+          .hasNoCause();
+    } finally {
+      System.clearProperty(MemdiCachingProvider.URI_PROPERTY);
+    }
   }
 
   @Test
