@@ -17,7 +17,7 @@ public final class MemdiRoutes {
 
   /**
    * The routes of the system's node, below the path that has been matched so far. Without memdi's
-   * users, whoever reaches them may read and change all keys, and operate the cluster.
+   * users or {@code memdi.access.anonymous}, they serve only callers on this machine.
    */
   public static Route of(ActorSystem<?> system) {
     return Memdi.get(system).mountedRoutes().route();

@@ -1,6 +1,8 @@
 package dev.memdi.pekko;
 
 import static dev.memdi.pekko.Applications.await;
+import static org.apache.pekko.http.javadsl.server.Directives.concat;
+import static org.apache.pekko.http.javadsl.server.Directives.mapRequest;
 import static org.apache.pekko.http.javadsl.server.Directives.pathPrefix;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,6 +20,7 @@ import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -43,6 +46,8 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
 import org.apache.pekko.http.javadsl.Http;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
+import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.persistence.testkit.PersistenceTestKitSnapshotPlugin;
 import org.apache.pekko.persistence.testkit.javadsl.EventSourcedBehaviorTestKit;
@@ -263,10 +268,22 @@ class AdaptersTest {
     var system = start(Applications.OWN_NODE + "memdi.node.http { enabled = on, port = 0 }");
     await(Memdi.get(system).whenReady());
     Route memdi = MemdiRoutes.of(system);
-    var server = Http.get(system).newServerAt("127.0.0.1", 0).bind(pathPrefix("db", () -> memdi));
+    var key = AttributeKeys.remoteAddress;
+    var other = RemoteAddress.create(InetAddress.ofLiteral("192.0.2.1"));
+    Route all =
+        concat(
+            pathPrefix("db", () -> memdi),
+            pathPrefix("remote", () -> mapRequest(it -> it.addAttribute(key, other), () -> memdi)),
+            pathPrefix("unknown", () -> mapRequest(it -> it.removeAttribute(key), () -> memdi)));
+    var server = Http.get(system).newServerAt("127.0.0.1", 0).bind(all);
     String base = "http://127.0.0.1:" + await(server).localAddress().getPort() + "/db";
 
     try (HttpClient http = HttpClient.newHttpClient()) {
+      for (String stranger : List.of("/remote", "/unknown")) {
+        assertThat(send(http, "PUT", base.replace("/db", stranger) + "/kv/a")).startsWith("401");
+        assertThat(send(http, "GET", base.replace("/db", stranger) + "/health/ready"))
+            .startsWith("200");
+      }
       assertThat(send(http, "PUT", base + "/kv/a%2Fb%20%C3%A4?ttl=1h")).startsWith("201");
       assertThat(Memdi.get(system).keyValues().texts().get("a/b ä")).contains("v");
       assertThat(send(http, "GET", base + "/kv/a%2Fb%20%C3%A4")).isEqualTo("200 v");

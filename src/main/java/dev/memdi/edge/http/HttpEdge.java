@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.access.Access;
 import dev.memdi.access.OpenPorts;
-import dev.memdi.access.Origin;
 import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.admin.EdgeFindings;
 import dev.memdi.api.Durability;
@@ -120,7 +119,7 @@ public final class HttpEdge {
             routesOf(system, administration, meters),
             backend,
             new RequestTimers(meters)),
-        node.callersOf(Origin.of("http", null), Optional.empty(), backend.executor()));
+        origin -> node.callersOf(origin, Optional.empty(), backend.executor()));
   }
 
   private static RouteTable routesOf(

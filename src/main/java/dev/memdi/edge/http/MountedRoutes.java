@@ -1,13 +1,17 @@
 package dev.memdi.edge.http;
 
 import dev.memdi.access.HeaderAuthentication;
+import dev.memdi.access.Origin;
 import dev.memdi.edge.http.route.GuardedServices;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.server.HttpDispatcher;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
 import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.http.javadsl.server.Route;
@@ -17,10 +21,14 @@ public final class MountedRoutes {
   /** The escaped character that Pekko's parser puts in place of bytes that are not UTF-8. */
   private static final String REPLACED = "%EF%BF%BD";
 
-  private final HttpDispatcher dispatcher;
-  private final HeaderAuthentication<GuardedServices> callers;
+  /** A caller whose address the server does not pass on may be on any machine. */
+  private static final Origin ANYWHERE = new Origin("http", "0.0.0.0");
 
-  MountedRoutes(HttpDispatcher dispatcher, HeaderAuthentication<GuardedServices> callers) {
+  private final HttpDispatcher dispatcher;
+  private final Function<Origin, HeaderAuthentication<GuardedServices>> callers;
+
+  MountedRoutes(
+      HttpDispatcher dispatcher, Function<Origin, HeaderAuthentication<GuardedServices>> callers) {
     this.dispatcher = dispatcher;
     this.callers = callers;
   }
@@ -41,6 +49,13 @@ public final class MountedRoutes {
     }
     String query = request.getUri().rawQueryString().map(raw -> "?" + raw).orElse("");
     RawRequestURI target = RawRequestURI.create(path + query);
-    return dispatcher.answer(request.removeHeader(target.name()).addHeader(target), callers);
+    Origin origin =
+        request
+            .getAttribute(AttributeKeys.remoteAddress)
+            .flatMap(RemoteAddress::getAddress)
+            .map(address -> new Origin("http", address.getHostAddress()))
+            .orElse(ANYWHERE);
+    return dispatcher.answer(
+        request.removeHeader(target.name()).addHeader(target), callers.apply(origin));
   }
 }
