@@ -114,9 +114,9 @@ class AuditOutcomesTest {
     try (RespNode node = startDurable();
         RawRespClient operator = node.raw(0);
         RawRespClient saver = node.raw(0)) {
+      String id = saver.call("CLIENT", "ID").substring(1);
       beginSaveWithoutMajority(node, operator, saver);
-      assertThat(operator.call("CLIENT", "KILL", "USER", "auditor"))
-          .startsWith("-UNKNOWN"); // the others are cut off
+      assertThat(operator.call("CLIENT", "KILL", "ID", id)).isEqualTo(":1");
       node.restart(1);
       Await.that("SAVE has a line", () -> !lines().isEmpty());
     }
