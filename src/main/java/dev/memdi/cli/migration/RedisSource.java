@@ -38,6 +38,7 @@ final class RedisSource {
   private long offset; // in the server's history, when it was last observed
   private boolean replicates = true;
   private boolean hasNamedEviction;
+  private boolean withholdsFunctions;
 
   RedisSource(Server server, KeyScope scope, boolean allowsEviction, ProgressPrinter progress) {
     this.server = server;
@@ -168,7 +169,15 @@ final class RedisSource {
         listener.library(code);
       }
     } catch (RedisConnection.ErrorReply e) {
+      withholdsFunctions = true;
       progress.print("memdi: warning: functions are not copied: " + e.getMessage());
+    }
+  }
+
+  /** Reports the libraries that the server is known to have, if {@link #read} has got none. */
+  void skipWithheldFunctions(ImportTarget target) {
+    if (withholdsFunctions && number(atStart, "number_of_libraries") > 0) {
+      target.skip("the functions of %s, which refuses FUNCTION DUMP".formatted(server));
     }
   }
 

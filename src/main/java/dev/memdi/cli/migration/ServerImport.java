@@ -104,6 +104,7 @@ final class ServerImport {
     for (RedisSource source : sources) {
       replays.add(new CommandReplay(target, source.scope, false));
       var _ = source.read(replays.getLast(), verb);
+      source.skipWithheldFunctions(target);
       source.copyIndexes(target);
     }
     return ImportCommand.amount(replays.toArray(CommandReplay[]::new));

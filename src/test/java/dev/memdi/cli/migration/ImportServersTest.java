@@ -140,6 +140,22 @@ class ImportServersTest {
   }
 
   @Test
+  void functionsThatTheServerWithholdsStopTheImport() throws IOException {
+    try (RedisServer server = WatchedRedis.server(directory)) {
+      int port = server.port();
+      String code = "#!lua name=shop\nredis.register_function('sell', function() return 1 end)";
+      assertThat(call(port, "FUNCTION", "LOAD", code)).isEqualTo("shop");
+      send(port, "SET theirs v; ACL SETUSER default -psync -function|dump");
+
+      assertThat(failed(replace(url(port)))).contains("FUNCTION DUMP", "--skip-unsupported");
+      assertThat(memdi.call("KEYS", "*")).isEqualTo("[mine]");
+
+      assertThat(succeeded(replace(url(port), "--skip-unsupported"))).contains("FUNCTION DUMP");
+      assertThat(memdi.call("KEYS", "*")).isEqualTo("[theirs]");
+    }
+  }
+
+  @Test
   void nearlyFullSourceEvictsNothing() throws IOException {
     try (RedisServer server =
             WatchedRedis.server(
