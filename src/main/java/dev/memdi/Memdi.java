@@ -160,7 +160,7 @@ public final class Memdi implements Extension {
     Tls.of(system).report(meters, board.findings());
     board.findings().watch(EdgeFindings.of(system)::current);
     NodeGuardian.Sessions parts =
-        new NodeStart(system, new Peer(id, address()), live, settings, board)
+        new NodeStart(system, new Peer(id, address()), live, settings, board, access)
             .start(
                 safety,
                 storeRules,

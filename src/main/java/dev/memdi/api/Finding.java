@@ -68,6 +68,8 @@ public record Finding(Kind kind, String text, List<String> keyspaces) {
     NO_ZONE(Effect.WARNING),
     /** A member runs a release that is too old. Nodes ignore its process. */
     OLD_RELEASE(Effect.DEGRADED),
+    /** The node has users, but asks other nodes for neither a secret nor a certificate. */
+    NO_SECRET(Effect.WARNING),
     /** A problem of a later version. */
     OTHER_PROBLEM(Effect.DEGRADED),
     /** A warning of a later version. */

@@ -24,12 +24,14 @@ import dev.memdi.cluster.discovery.Rejoining;
 import dev.memdi.cluster.transport.DirectTransport;
 import dev.memdi.config.Address;
 import dev.memdi.config.ClusterSettings;
+import dev.memdi.config.SecretSettings.Authentication;
 import dev.memdi.config.Settings;
 import dev.memdi.link.LinkRegistry;
 import dev.memdi.link.PeerLinks;
 import dev.memdi.node.lookup.NameServiceSource;
 import dev.memdi.node.lookup.RegistryClient;
 import dev.memdi.node.startup.NodeConfig;
+import dev.memdi.node.storage.SecretMark;
 import dev.memdi.tls.Tls;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -56,6 +58,7 @@ final class ClusterAdapter implements MembershipActions {
   private final Clock clock;
   private final ClusterSettings settings;
   private final boolean holdsData;
+  private final boolean isNewWithoutChoice;
   private final LinkRegistry linkRegistry = new LinkRegistry();
   private final PekkoMembership membership;
   private final CompletableFuture<Done> started = new CompletableFuture<>();
@@ -68,6 +71,9 @@ final class ClusterAdapter implements MembershipActions {
     this.clock = clock;
     this.settings = settings.cluster();
     this.holdsData = settings.node().holdsData();
+    this.isNewWithoutChoice =
+        settings.secret().authentication() == Authentication.AUTO
+            && SecretMark.read(settings) == SecretMark.Past.UNKNOWN;
     this.membership = new PekkoMembership(system);
   }
 
@@ -115,12 +121,11 @@ final class ClusterAdapter implements MembershipActions {
         clock,
         AdmissionRules.SOUND,
         new AdmissionController.Actions(
-            view -> admitted.accept(view),
-            why -> {
-              var _ = started.thenRun(() -> stopAsUnfit(why));
-            },
-            membership::down,
-            findings));
+            view -> admitted.accept(view), this::stopWhenStarted, membership::down, findings));
+  }
+
+  private void stopWhenStarted(String why) {
+    var _ = started.thenRun(() -> stopAsUnfit(why));
   }
 
   /** The node has started, and has registered the steps of its stop. */
@@ -197,6 +202,13 @@ final class ClusterAdapter implements MembershipActions {
           "memdi-rejoining",
           Props.empty());
     }
+    SecretWatch secrets =
+        new SecretWatch(
+            system,
+            findings,
+            isNewWithoutChoice ? Optional.of(this::stopWhenStarted) : Optional.empty());
+    secrets.found("seeds", settings.seeds());
+    secrets.start();
     if (!discovery.findsOthers()) {
       system.systemActorOf(
           Joining.create(clock, settings.seeds(), settings.expect()),
@@ -207,7 +219,12 @@ final class ClusterAdapter implements MembershipActions {
     NodeSource source = discovery.dns().<NodeSource>map(this::dns).orElseGet(this::registries);
     system.systemActorOf(
         Discovery.create(
-            clock, source, settings.expect(), discovery.othersLost(), holdsData, memory),
+            clock,
+            secrets.following(source),
+            settings.expect(),
+            discovery.othersLost(),
+            holdsData,
+            memory),
         Discovery.NAME,
         Props.empty());
   }

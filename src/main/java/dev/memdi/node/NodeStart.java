@@ -1,6 +1,7 @@
 package dev.memdi.node;
 
 import com.sun.management.OperatingSystemMXBean;
+import dev.memdi.access.Access;
 import dev.memdi.api.EngineUsage;
 import dev.memdi.catalog.rebuild.GenerationRules;
 import dev.memdi.cluster.admission.AdmissionController;
@@ -12,6 +13,7 @@ import dev.memdi.metrics.StatusBoard;
 import dev.memdi.node.parts.KeyspaceEngines;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.node.parts.SystemClock;
+import dev.memdi.node.startup.NodeProof;
 import dev.memdi.node.storage.CatalogFiles;
 import dev.memdi.node.storage.CursorCounter;
 import dev.memdi.node.storage.IdentityOnDisk;
@@ -34,6 +36,7 @@ import java.util.SplittableRandom;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.slf4j.LoggerFactory;
 
 /**
  * Starts the actors of a node.
@@ -41,7 +44,12 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
  * @param settings those in force at the start
  */
 public record NodeStart(
-    ActorSystem<?> system, Peer self, LiveSettings live, Settings settings, StatusBoard board) {
+    ActorSystem<?> system,
+    Peer self,
+    LiveSettings live,
+    Settings settings,
+    StatusBoard board,
+    Access access) {
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
   /**
@@ -55,10 +63,13 @@ public record NodeStart(
       KeyspaceRecords keyspaceRecords,
       KeyspaceEngines engines) {
     SecretMark.write(settings, Tls.of(system).hasSecret());
+    NodeProof proof = new NodeProof(system.settings().config(), settings);
+    proof.warning().ifPresent(LoggerFactory.getLogger(NodeStart.class)::warn);
+    board.findings().watch(() -> proof.findings(access));
     SystemClock clock = new SystemClock();
     ClusterAdapter cluster = new ClusterAdapter(system, self.id(), clock, settings);
     ActorRef<AdmissionController.Command> admission =
-        cluster.startAdmission(identity(), board.findings());
+        cluster.startAdmission(identity(proof), board.findings());
     Optional<CatalogFiles> catalog = CatalogFiles.of(system, settings);
     ClusterMemory memory =
         settings.cluster().discovery().findsOthers()
@@ -101,7 +112,7 @@ public record NodeStart(
     return sessions;
   }
 
-  private AdmissionController.Node identity() {
+  private AdmissionController.Node identity(NodeProof proof) {
     return new AdmissionController.Node(
         self.id(),
         self.address(),
@@ -109,7 +120,8 @@ public record NodeStart(
         settings.cluster().expect(),
         settings.node().storage().restored(),
         settings.node().holdsData(),
-        IdentityOnDisk.of(system, settings));
+        IdentityOnDisk.of(system, settings),
+        () -> proof.users(access));
   }
 
   private NodeDescription describe() {

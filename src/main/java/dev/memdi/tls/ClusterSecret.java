@@ -9,6 +9,7 @@ import dev.memdi.config.InvalidConfigException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ import javax.crypto.spec.PBEKeySpec;
  */
 public final class ClusterSecret {
   public static final String VARIABLE = "MEMDI_CLUSTER_SECRET";
-  public static final int MIN_LENGTH = 16;
+  private static final int MIN_LENGTH = 16;
 
   /** Tells an actor system its file, or is empty for the variable. No setting has the secret. */
   private static final String SOURCE = "memdi-secret-source";
@@ -86,9 +87,19 @@ public final class ClusterSecret {
     return Optional.of(read(file.map(Path::of), System.getenv()));
   }
 
+  public static ClusterSecret random() {
+    byte[] key = new byte[32];
+    new SecureRandom().nextBytes(key);
+    return new ClusterSecret(derivedText(key));
+  }
+
   /** The same secret in a form that is quick to load, and hides the password that it was. */
   public String derivedText() {
-    return DERIVED_PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(key());
+    return derivedText(key());
+  }
+
+  private static String derivedText(byte[] key) {
+    return DERIVED_PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(key);
   }
 
   /** The 32 bytes of the private key. */

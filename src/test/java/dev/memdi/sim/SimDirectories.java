@@ -8,6 +8,7 @@ import dev.memdi.cluster.admission.AdmissionController;
 import dev.memdi.cluster.admission.AdmissionRules;
 import dev.memdi.cluster.admission.Identity;
 import dev.memdi.cluster.admission.IdentityFile;
+import dev.memdi.cluster.admission.NodeUsers;
 import dev.memdi.durable.DataDirectory;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.DiskFile;
@@ -188,7 +189,8 @@ final class SimDirectories {
                 expect,
                 given.restored,
                 true,
-                open.get(machine.name())),
+                open.get(machine.name()),
+                () -> new NodeUsers(NodeUsers.Own.NOTHING, false)),
             new SimClock(machine),
             rules,
             new AdmissionController.Actions(

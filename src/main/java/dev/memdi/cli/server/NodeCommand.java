@@ -1,7 +1,6 @@
 package dev.memdi.cli.server;
 
 import com.typesafe.config.Config;
-import dev.memdi.access.OpenPorts;
 import dev.memdi.api.Durability;
 import dev.memdi.cli.client.Subcommand;
 import dev.memdi.config.InvalidConfigException;
@@ -226,7 +225,6 @@ public final class NodeCommand extends Subcommand {
     Logger log = LoggerFactory.getLogger(NodeCommand.class); // before several threads need it
     warnings.forEach(log::warn);
     start.start(whole);
-    exposureWarning(whole).ifPresent(log::warn);
     return 0;
   }
 
@@ -235,7 +233,6 @@ public final class NodeCommand extends Subcommand {
     Consumer<String> warn = warning -> out.println("warning: " + warning);
     warnings.forEach(warn); // they may explain a problem
     check.run(whole).forEach(warn);
-    exposureWarning(whole).ifPresent(warn);
     out.println("The configuration of node " + name(whole) + " is valid.");
   }
 
@@ -306,19 +303,5 @@ public final class NodeCommand extends Subcommand {
     } catch (InvalidConfigException e) {
       return true; // the start reports the problems, after the warnings that may explain them
     }
-  }
-
-  /**
-   * Warns if other machines can reach the cluster port. The node checks its client ports itself.
-   */
-  static Optional<String> exposureWarning(Config config) {
-    String cluster = config.getString("memdi.cluster.host");
-    return OpenPorts.isLoopback(cluster) || !config.getString("memdi.tls.cert-file").isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            "memdi.cluster.host is "
-                + cluster
-                + ": without TLS (memdi.tls), anyone who can connect to this port can join the"
-                + " cluster. Keep it on a private network.");
   }
 }

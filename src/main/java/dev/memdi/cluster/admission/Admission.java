@@ -74,16 +74,22 @@ final class Admission {
    */
   Handshake own() {
     Identity now = shown.identity();
-    return shown.with(
-        refusal.isPresent() ? Stage.REFUSED : shown.stage(),
-        new Identity(
-            now.cluster(),
-            now.directory(),
-            now.version(),
-            now.address(),
-            now.inherited(),
-            now.level(),
-            decided.identity().known()));
+    return shown
+        .with(decided.users())
+        .with(
+            refusal.isPresent() ? Stage.REFUSED : shown.stage(),
+            new Identity(
+                now.cluster(),
+                now.directory(),
+                now.version(),
+                now.address(),
+                now.inherited(),
+                now.level(),
+                decided.identity().known()));
+  }
+
+  void usersAre(NodeUsers users) {
+    decided = decided.with(users);
   }
 
   /** Why this node has to stop, if it has. */

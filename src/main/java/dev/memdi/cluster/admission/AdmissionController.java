@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -24,9 +25,9 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Keeps old releases, and foreign, copied and older data directories, out of the cluster. It
- * exchanges handshakes with the other nodes, lets {@link Admission} decide, and shows the result
- * through the {@link AdmissionStatus} and in the views that it passes on.
+ * Keeps old releases, strangers, and foreign, copied and older data directories, out of the
+ * cluster. It exchanges handshakes with the other nodes, lets {@link Admission} decide, and shows
+ * the result through the {@link AdmissionStatus} and in the views that it passes on.
  */
 public final class AdmissionController extends AbstractBehavior<Object> {
   private static final String NAME = "memdi-gatekeeper";
@@ -62,7 +63,8 @@ public final class AdmissionController extends AbstractBehavior<Object> {
       int expect,
       boolean restored,
       boolean holdsData,
-      IdentityFile file) {}
+      IdentityFile file,
+      Supplier<NodeUsers> users) {}
 
   /**
    * The effects of this actor's decisions.
@@ -81,6 +83,7 @@ public final class AdmissionController extends AbstractBehavior<Object> {
   private final Clock clock;
   private final long begun;
   private final Actions actions;
+  private final Supplier<NodeUsers> users;
   private final AdmissionStatus status;
   private final KnownPeers peers;
   private final Admission admission;
@@ -113,7 +116,9 @@ public final class AdmissionController extends AbstractBehavior<Object> {
             clock.epochMillis(),
             Handshake.Stage.WAITING,
             node.file().found(),
-            node.holdsData());
+            node.holdsData(),
+            node.users().get());
+    this.users = node.users();
     this.peers = new KnownPeers(node.id(), rules);
     this.admission = new Admission(rules, peers, own, node.expect(), node.restored());
     this.admitted = new AdmittedView(peers);
@@ -198,6 +203,7 @@ public final class AdmissionController extends AbstractBehavior<Object> {
 
   private void review() {
     Duration now = Duration.ofNanos(clock.nanos() - begun);
+    admission.usersAre(users.get());
     admission.review(now);
     save(now);
     Handshake own = admission.own();
@@ -215,6 +221,7 @@ public final class AdmissionController extends AbstractBehavior<Object> {
     status.seals().update(own.identity(), passedOn);
     status.outsiders(Outsiders.of(own, peers, trust));
     report.superseded(own).forEach(actions.down());
+    report.strangers(trust).forEach(actions.down());
     report.review(
         own,
         trust,

@@ -3,7 +3,10 @@ package dev.memdi.cluster.admission;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides whether this node has to stop because of its data directory, and explains why. */
+/**
+ * Decides whether this node has to stop because of its data directory or its users, and explains
+ * why.
+ */
 record AdmissionRefusals(AdmissionRules rules, KnownPeers peers, Handshake own) {
   private static final String REMEDY =
       " Nothing was deleted. Start this node with the right directory (memdi.node.data), or with an"
@@ -22,7 +25,16 @@ record AdmissionRefusals(AdmissionRules rules, KnownPeers peers, Handshake own) 
         .findFirst()
         .map(this::duplicate)
         .or(() -> others.stream().filter(this::prevails).findFirst().map(this::foreign))
-        .or(() -> restored ? Optional.empty() : older(others));
+        .or(() -> restored ? Optional.empty() : older(others))
+        .or(() -> stranger(others));
+  }
+
+  /** Once this node is in its cluster, only the members decide. */
+  private Optional<String> stranger(List<Handshake> others) {
+    Strangers strangers = new Strangers(others);
+    return own.identity().hasCluster()
+        ? Optional.empty()
+        : others.stream().flatMap(member -> strangers.refusal(member, own).stream()).findFirst();
   }
 
   private Optional<String> older(List<Handshake> others) {

@@ -81,7 +81,7 @@ final class AdmissionReport {
       Optional<String> text =
           complaint(judged, node)
               .map(why -> "ignores node %s at %s: %s".formatted(node.name(), node.address(), why));
-      if (judged != Trust.OTHER_NAME && isRunning(node)) {
+      if (judged != Trust.OTHER_NAME && judged != Trust.STRANGER && isRunning(node)) {
         text.ifPresent(words -> found.add(new Finding(Finding.Kind.WRONG_DIRECTORY, words)));
       }
       text.ifPresent(lines::add);
@@ -108,9 +108,20 @@ final class AdmissionReport {
       case OTHER_NAME -> Optional.of("its memdi.cluster.name is '" + node.clusterName() + "'");
       case FOREIGN ->
           Optional.of("its data directory belongs to another cluster, " + node.cluster());
+      case STRANGER ->
+          Optional.of("the cluster has users, and that new node lacks them, or a secret");
       case OLDER -> Optional.of("its data directory is an older copy");
       case DUPLICATE -> Optional.of("another process has the same data directory, or a copy of it");
     };
+  }
+
+  /** The addresses of members that are strangers, each once. */
+  List<String> strangers(Map<String, Trust> trust) {
+    return peers.all().stream()
+        .filter(node -> trust.get(node.address()) == Trust.STRANGER && peers.isMember(node))
+        .filter(node -> downed.add(node.process()))
+        .map(Handshake::address)
+        .toList();
   }
 
   /**

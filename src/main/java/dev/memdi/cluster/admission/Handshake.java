@@ -19,7 +19,8 @@ public record Handshake(
     long started,
     Stage stage,
     Identity identity,
-    boolean holdsData) {
+    boolean holdsData,
+    NodeUsers users) {
   private static final String NO_DATA = "no-data";
 
   /** A node only moves on to later stages. */
@@ -74,7 +75,11 @@ public record Handshake(
   }
 
   Handshake with(Stage now, Identity changed) {
-    return new Handshake(process, address, clusterName, started, now, changed, holdsData);
+    return new Handshake(process, address, clusterName, started, now, changed, holdsData, users);
+  }
+
+  Handshake with(NodeUsers now) {
+    return new Handshake(process, address, clusterName, started, stage, identity, holdsData, now);
   }
 
   /**
@@ -82,6 +87,7 @@ public record Handshake(
    *
    * <pre>
    *   hello 4 2 asks n2 77c1e0aa41b3905d 10.0.0.2:25521 1766205000000 CONFIRMED shop
+   *   users FILE false
    *   (the lines of the identity)
    * </pre>
    *
@@ -106,6 +112,7 @@ public record Handshake(
               handshake.clusterName)
           + (handshake.holdsData ? "" : " " + NO_DATA)
           + "\n"
+          + handshake.users.line()
           + handshake.identity.text();
     }
 
@@ -127,7 +134,14 @@ public record Handshake(
                     Long.parseLong(words[2]),
                     words[3].equals("asks"),
                     new Handshake(
-                        process, words[6], words[9], started, stage, identity, holdsData)));
+                        process,
+                        words[6],
+                        words[9],
+                        started,
+                        stage,
+                        identity,
+                        holdsData,
+                        NodeUsers.parse(text))));
       } catch (IllegalArgumentException e) {
         return Optional.empty();
       }

@@ -31,6 +31,7 @@ final class HandshakeSender {
   void update(Handshake now) {
     boolean isNews =
         now.stage() != own.stage()
+            || !now.users().equals(own.users())
             || !now.cluster().equals(own.cluster())
             || now.identity().level() != own.identity().level()
             || !now.identity().directory().equals(own.identity().directory())
@@ -75,7 +76,19 @@ final class HandshakeSender {
     return due;
   }
 
+  /** A stranger of 0.6.0 would not stop, but learn the cluster's ID, and begin to serve. */
+  private boolean isOldStranger(String address) {
+    return peers
+            .at(address)
+            .filter(it -> it.handshake().users().equals(NodeUsers.UNKNOWN))
+            .isPresent()
+        && peers.trust(own).get(address) == Trust.STRANGER;
+  }
+
   private void send(String address, boolean asks) {
+    if (isOldStranger(address)) {
+      return;
+    }
     long seen = peers.at(address).map(Handshake.Message::number).orElse(0L);
     post.accept(address, new Handshake.Message(number, seen, asks, own).text());
   }

@@ -142,6 +142,9 @@ final class KnownPeers {
     if (node.stage() == Handshake.Stage.REFUSED) {
       return Trust.REFUSED;
     }
+    if (node.holdsData() && new Strangers(rivals).refusal(own, node).isPresent()) {
+      return Trust.STRANGER;
+    }
     // Until one of the two has the other's ID, it might carry data from one cluster to another.
     boolean agree = own.identity().hasCluster() == node.identity().hasCluster();
     return agree || own.hasMet(node) || (own.identity().hasCluster() && own.isConfirmed())

@@ -15,6 +15,8 @@ enum Trust {
   OLDER,
   /** Another process has the same directory, and keeps running. */
   DUPLICATE,
+  /** It is new in a cluster with users: see {@link Strangers}. */
+  STRANGER,
   /** It has found out that it has to stop. */
   REFUSED;
 

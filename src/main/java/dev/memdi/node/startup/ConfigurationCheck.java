@@ -40,7 +40,7 @@ public final class ConfigurationCheck {
     check.checkSeeds();
     check.collect(check::checkMachine);
     check.collect(() -> NodeEngines.check(check.settings));
-    check.collect(() -> NodeConfig.check(config, environment)); // reads certificates and secrets
+    check.collect(() -> check.checkProof(environment));
     check.collect(() -> check.checkUsers(environment));
     if (!check.problems.isEmpty()) {
       throw new CannotStartException(check.problems);
@@ -77,6 +77,13 @@ public final class ConfigurationCheck {
     }
     StorageCheck.preview(
         NodeConfig.withData(config, settings.node().storage()), settings, warnings::add);
+  }
+
+  /** Reads the certificates, or the secret. */
+  private void checkProof(Map<String, String> environment) {
+    new NodeProof(NodeConfig.preview(config, environment), settings)
+        .warning()
+        .ifPresent(warnings::add);
   }
 
   private void checkUsers(Map<String, String> environment) {

@@ -56,9 +56,9 @@ public final class NodeConfig {
     return of(config, System.getenv(), true);
   }
 
-  /** Throws as {@link #of} would, but creates no file. */
-  static void check(Config config, Map<String, String> environment) {
-    var _ = of(config, environment, false);
+  /** Like {@link #of}, but creates no file. */
+  static Config preview(Config config, Map<String, String> environment) {
+    return of(config, environment, false);
   }
 
   private static Config of(Config config, Map<String, String> environment, boolean creates) {
@@ -73,7 +73,7 @@ public final class NodeConfig {
     if (settings.tls().isOn()) {
       Tls.check(settings);
       whole = withTls(whole);
-    } else if (!whole.getString(TRANSPORT).equals(TLS)) { // else the application has its own keys
+    } else if (!hasTls(whole)) { // else the application has its own keys
       whole =
           new SecretChoice(settings, environment)
               .apply(whole, creates)
@@ -115,6 +115,11 @@ public final class NodeConfig {
     String prefix = EMBEDDED_JOURNAL + ".unforced-flush-";
     Config whole = withDefault(given, prefix + "interval", flush.after());
     return withDefault(whole, prefix + "bytes", flush.bytes());
+  }
+
+  /** Whether remoting uses TLS: with certificates, the secret, or the application's own keys. */
+  static boolean hasTls(Config config) {
+    return config.getString(TRANSPORT).equals(TLS);
   }
 
   /** Other nodes are reached by TLS only, whatever the application has chosen for remoting. */

@@ -1,7 +1,6 @@
 package dev.memdi.node.startup;
 
 import com.typesafe.config.Config;
-import dev.memdi.access.Secrets;
 import dev.memdi.access.UserFileLock;
 import dev.memdi.config.DurableFile;
 import dev.memdi.config.InvalidConfigException;
@@ -148,7 +147,7 @@ record SecretChoice(Settings settings, Map<String, String> environment) {
       DurableFile.createPrivateDirectory(Objects.requireNonNull(file.getParent()));
       try (var _ = UserFileLock.of(file, Duration.ofSeconds(30))) {
         if (!Files.exists(file)) {
-          ClusterSecret secret = new ClusterSecret(ofAdmin.orElseGet(Secrets::generate));
+          ClusterSecret secret = ofAdmin.map(ClusterSecret::new).orElseGet(ClusterSecret::random);
           DurableFile.replace(file, secret.derivedText() + "\n");
           LoggerFactory.getLogger(SecretChoice.class)
               .info(

@@ -22,6 +22,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The decisions of several nodes, without actors. */
 class AdmissionTest {
   private static final int EXPECT = 3;
+  private static final NodeUsers NO_USERS = new NodeUsers(NodeUsers.Own.NOTHING, false);
+  private static final NodeUsers PASSWORD = new NodeUsers(NodeUsers.Own.NOTHING, true);
+  private static final NodeUsers FILE = new NodeUsers(NodeUsers.Own.FILE, true);
+  private static final NodeUsers FILE_AND_SECRET = new NodeUsers(NodeUsers.Own.FILE, false);
 
   private final List<Node> nodes = new ArrayList<>();
   private Duration now = Duration.ZERO;
@@ -36,6 +40,7 @@ class AdmissionTest {
     boolean runs;
     boolean isSilent;
     boolean holdsData = true;
+    NodeUsers users = NO_USERS;
     int level = ClusterView.Node.LATEST;
     boolean isReleased; // 0.6.0 or older: it accepts nodes of any level, and reports none
     Duration begun = Duration.ZERO;
@@ -55,7 +60,14 @@ class AdmissionTest {
       peers = new KnownPeers(id, AdmissionRules.SOUND);
       var own =
           new Handshake(
-              id, address, clusterName, incarnations, Handshake.Stage.WAITING, disk, holdsData);
+              id,
+              address,
+              clusterName,
+              incarnations,
+              Handshake.Stage.WAITING,
+              disk,
+              holdsData,
+              users);
       admission = new Admission(AdmissionRules.SOUND, peers, own, EXPECT, false);
       writing = Optional.empty();
       begun = now;
@@ -90,6 +102,14 @@ class AdmissionTest {
     Node released(int itsLevel) {
       level = itsLevel;
       isReleased = true;
+      return this;
+    }
+
+    Node with(NodeUsers now) {
+      users = now;
+      if (runs) {
+        admission.usersAre(now);
+      }
       return this;
     }
 
@@ -164,6 +184,80 @@ class AdmissionTest {
     List<Node> three = IntStream.range(0, 3).mapToObj(i -> new Node("n" + i).start()).toList();
     settle();
     return three;
+  }
+
+  private List<Node> clusterWith(NodeUsers users) {
+    List<Node> three = cluster();
+    three.forEach(node -> node.with(users));
+    settle();
+    return three;
+  }
+
+  private void assertAllWorkTogether() {
+    settle();
+    for (Node node : running()) {
+      assertThat(node.admission.refusal()).isEmpty();
+      assertThat(running()).allMatch(node::maySendTo);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void newNodeStopsBesideAPasswordWithoutASecret(boolean hasOwnUsers) {
+    List<Node> three = clusterWith(PASSWORD);
+    Node stranger = new Node("x").with(hasOwnUsers ? FILE : NO_USERS).start();
+    settle();
+    assertThat(stranger.admission.refusal().orElseThrow()).contains("MEMDI_CLUSTER_SECRET");
+    assertThat(stranger.disk.hasCluster()).isFalse();
+    assertThat(three).noneMatch(node -> node.maySendTo(stranger) || node.disk.knowsName("x"));
+  }
+
+  /** It does not stop by itself, and may have the cluster's ID from a member of its release. */
+  @Test
+  void newNodeOfTheLastReleaseIsExcludedUnlessItHasProvenItself() {
+    List<Node> three = clusterWith(FILE);
+    Node stranger = new Node("x").with(NodeUsers.UNKNOWN);
+    stranger.disk = Identity.NONE.inCluster(three.getFirst().disk.cluster());
+    stranger.start();
+    settle();
+    assertThat(three).allMatch(node -> node.trusts(stranger) == Trust.STRANGER);
+    assertThat(three).noneMatch(node -> node.disk.knowsName("x"));
+
+    three.forEach(node -> node.with(FILE_AND_SECRET));
+    assertAllWorkTogether();
+  }
+
+  @Test
+  void secretDoesNotReplaceTheFileOfUsersEvenUnderAKnownName() {
+    Node lost = clusterWith(FILE_AND_SECRET).getLast();
+    lost.disk = Identity.NONE;
+    lost.with(NO_USERS).start();
+    settle();
+    assertThat(lost.admission.refusal().orElseThrow()).contains("memdi.access.file");
+  }
+
+  @Test
+  void membersRestartAndAreReplaced() {
+    List<Node> three = clusterWith(PASSWORD);
+    three.get(0).with(NodeUsers.UNKNOWN).start();
+    assertAllWorkTogether();
+    three.get(1).disk = Identity.NONE;
+    three.get(1).with(NO_USERS).start();
+    assertAllWorkTogether();
+    Node edge = new Node("edge");
+    edge.holdsData = false;
+    edge.start();
+    assertAllWorkTogether();
+  }
+
+  @Test
+  void memberThatWasDownTrustsANodeThatTheOthersKnow() {
+    Node absent = cluster().getLast();
+    absent.runs = false;
+    new Node("x").start();
+    settle();
+    absent.with(FILE).start();
+    assertAllWorkTogether();
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.NodeId;
 import dev.memdi.cluster.admission.Handshake;
 import dev.memdi.cluster.admission.Identity;
+import dev.memdi.cluster.admission.NodeUsers;
 import dev.memdi.cluster.admission.Outsiders;
 import dev.memdi.config.Address;
 import java.util.ArrayList;
@@ -123,7 +124,8 @@ class RejoinPlanTest {
         0,
         Handshake.Stage.CONFIRMED,
         Identity.NONE,
-        holdsData);
+        holdsData,
+        NodeUsers.UNKNOWN);
   }
 
   private static Address address(int node) {
