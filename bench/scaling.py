@@ -8,7 +8,7 @@ All nodes share this machine, so the rate says little. With a machine for each n
 CPU time leaves out the JIT compilers. One cluster on disk grows by itself; only its delays are shortened.
 
 clients: sentinel  SET and GET at the primary
-         cluster   the same at each key's leader, by CLUSTER SLOTS and a pool of connections
+         cluster   the same at each key's leader, by CLUSTER SLOTS and a pool of connections, in a cluster with redirects
          java      the same by one Java client, with 10,000 values of 100 bytes; the others have 200 bytes and a TTL
          valkey    the cluster client at Valkey Cluster. A node is three processes: a primary, and replicas of two
                    other nodes. They have `appendfsync always`, and WAITAOF follows each write
@@ -17,13 +17,13 @@ clients: sentinel  SET and GET at the primary
 Each caller waits for its reply. A larger cluster serves more of them, so --callers counts for each node. The callers
 of a shard share its log entries and fsyncs, so the cost of a write depends on their number: `--per leader` keeps that
 about constant, and `--per cluster` the sum. "jit" is the compilers' share of the CPU time: raise --warm if it is high.
-With `-- --set memdi.node.resp.redirect=on`, leave out sentinel and mix. Needs gcc, valkey-server and Linux.
+Needs gcc, valkey-server and Linux.
 """
 import argparse, itertools, json, os, resource, signal, socket, subprocess, sys, tempfile, time
 
 from application import Client, result_of
 from client import Callers, class_path
-from cluster import ROOT, Node, ready, wait
+from cluster import ROOT, Node, get, ready, wait
 from loads import java
 from systems import await_ports, end
 from write_cost import tasks
@@ -82,7 +82,10 @@ class GrowingMemdi:
 
     def layout(self):
         """The nodes of each shard, with the leader first."""
-        return [[int(node[1]) - self.resp for node in slots[2:]] for slots in ask(self.resp, "CLUSTER SLOTS")]
+        names = [node.name for node in self.nodes]
+        shards = json.loads(get(self.nodes[0].http, "/cluster", 60)[1])["shards"]
+        return [sorted((names.index(peer["node"]) for peer in shard["replicas"]), key=lambda n: (names[n] != shard["leader"]["node"], n))
+                for shard in shards if shard["keyspace"] == "default" and shard["leader"]]
 
     def leaders(self):
         return len({nodes[0] for nodes in self.layout()})
@@ -198,7 +201,8 @@ def record(found, count, rows):
 
 
 def of_memdi(folder, loads, clients, found, args):
-    memdi = GrowingMemdi(folder, args.base_port, args.more)
+    redirects = ["--set", "memdi.node.resp.redirect=on"] * ("cluster" in clients)
+    memdi = GrowingMemdi(tempfile.mkdtemp(dir=folder), args.base_port, redirects + args.more)
     works = itertools.cycle(works_of(clients))
     try:
         for count in args.nodes:
@@ -255,9 +259,9 @@ def main():
     subprocess.run([os.path.join(ROOT, "memdi"), "--version"], check=True)  # builds what is not built
     found = {"how": "%s, %s; %d cores" % (time.strftime("%Y-%m-%d"), " ".join(["bench/scaling.py"] + sys.argv[1:]), os.cpu_count())}
     with tempfile.TemporaryDirectory(prefix="scaling-", dir=os.path.join(ROOT, "target")) as folder:
-        loads, ours = Loads(folder, args), [client for client in args.clients if client != "valkey"]
+        loads, plain = Loads(folder, args), [client for client in args.clients if client not in ("cluster", "valkey")]
         try:
-            if ours:
+            for ours in filter(None, (plain, ["cluster"] * ("cluster" in args.clients))):
                 of_memdi(folder, loads, ours, found, args)
             if "valkey" in args.clients:
                 of_valkey(folder, loads, found, args)

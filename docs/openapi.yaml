@@ -806,7 +806,7 @@ paths:
       operationId: getMany
       tags: [many]
       summary: Get the values of several keys
-      description: The values of one shard are a consistent snapshot; different shards are read independently.
+      description: The values are a consistent snapshot, unless the read is local or the keyspace is leaderless.
       parameters:
         - $ref: '#/components/parameters/keyspace'
         - $ref: '#/components/parameters/database'
@@ -841,8 +841,12 @@ paths:
       operationId: setMany
       tags: [many]
       summary: Set several keys
-      description: Atomic within each shard, but not across shards.
+      description: Sets all keys or none, unless the keyspace is leaderless.
       parameters:
+        - name: atomic
+          in: query
+          description: With false, each shard sets its keys by itself, which is faster. A leaderless keyspace refuses true
+          schema: {type: boolean}
         - $ref: '#/components/parameters/keyspace'
         - $ref: '#/components/parameters/database'
         - $ref: '#/components/parameters/databases'

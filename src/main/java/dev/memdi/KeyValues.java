@@ -223,8 +223,9 @@ public final class KeyValues {
   }
 
   /**
-   * Reads several keys. The results are in the order of {@code keys}, and empty for keys that are
-   * absent or hold a collection.
+   * Reads several keys at one point in time, unless the read is local or the keyspace leaderless.
+   * The results are in the order of {@code keys}, and empty for keys that are absent or hold a
+   * collection.
    */
   public CompletionStage<List<Optional<Result.Found>>> getMany(List<Key> keys) {
     return done(new Operation.GetMany(keys), Result.Many.class)
@@ -249,15 +250,16 @@ public final class KeyValues {
   }
 
   /**
-   * Sets several keys. The write is atomic only within each shard: if the stage fails with {@link
-   * UnknownOutcomeException}, some may have been set.
+   * Sets several keys, all or none, unless the keyspace is leaderless. Wait for the result before
+   * you write one of them again. A bulk load is faster with {@link Operation.SetMany}.
    */
   public CompletionStage<Void> setAll(Map<Key, Bytes> values) {
     List<Operation.Set> sets =
         values.entrySet().stream()
             .map(entry -> Operation.Set.of(entry.getKey(), entry.getValue()))
             .toList();
-    return done(new Operation.SetMany(sets)).thenAccept(written -> {});
+    Operation.SetMany all = new Operation.SetMany(sets);
+    return done(info().leaderless() ? all : all.atomic()).thenAccept(written -> {});
   }
 
   /** Sets the key if {@code condition} holds; refused with ConditionFailed if it does not. */

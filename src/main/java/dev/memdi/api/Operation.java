@@ -70,8 +70,8 @@ public sealed interface Operation {
   }
 
   /**
-   * Reads several keys. Returns {@link Result.Many}, in the order of {@code keys}. Keys of one
-   * shard are read at one point in time.
+   * Reads several keys. Returns {@link Result.Many}, in the order of {@code keys}. With leaders, a
+   * linearizable read sees all of them at one point in time.
    */
   record GetMany(List<Key> keys) implements Read {
     public GetMany {
@@ -178,7 +178,8 @@ public sealed interface Operation {
   record Append(Key key, Bytes suffix) implements Change {}
 
   /**
-   * Sets several keys, atomically within each shard. Returns {@link Result.Many} of {@link
+   * Sets several keys for a bulk load. Each shard sets its keys by itself, which is faster than a
+   * {@link Batch}, and atomic only within a shard. Returns {@link Result.Many} of {@link
    * Result.Written}.
    */
   record SetMany(List<Set> sets) implements Write {
@@ -189,6 +190,12 @@ public sealed interface Operation {
     @Override
     public List<Key> keys() {
       return sets.stream().map(Set::key).toList();
+    }
+
+    /** A write with the same result that is atomic over all shards. It needs leaders. */
+    @Internal
+    public Write atomic() {
+      return sets.size() < 2 ? this : new Batch(List.of(), List.copyOf(sets));
     }
   }
 

@@ -88,8 +88,21 @@ public final class LeaderDirectory {
         .filter(seats -> !seats.nodes().contains(self))
         .flatMap(seats -> now.named(seats.lead()))
         .map(ClusterView.Node::id)
-        .filter(now::reaches)
-        .filter(node -> !disconnected.contains(node) && !now.reach().silent().contains(node));
+        .filter(this::seemsAlive);
+  }
+
+  /** Whether there is no sign that a node has failed or is leaving. */
+  public boolean seemsAlive(NodeId node) {
+    ClusterView now = view;
+    return now.reaches(node)
+        && !disconnected.contains(node)
+        && !now.reach().silent().contains(node);
+  }
+
+  /** Whether the catalog assigns a replica of a shard to the node with that name. */
+  public boolean isAssigned(int shard, String name) {
+    Seats seats = assignments.get(shard);
+    return seats != null && seats.nodes().contains(name);
   }
 
   /** The node that clients should use. */

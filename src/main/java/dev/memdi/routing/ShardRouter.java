@@ -17,6 +17,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.SetRun;
+import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.api.codec.ControlRequest;
@@ -150,6 +151,13 @@ public final class ShardRouter extends OneGenerationRouter {
       send(part.shard(), submission.with(part.operation()));
       return;
     }
+    if (operation instanceof Operation.GetMany(List<Key> keys)
+        && submission.request().consistency() == Consistency.LINEARIZABLE
+        && hasLeaders()) {
+      var each = keys.stream().<Operation.Read>map(Operation.Get::new).toList();
+      submit(submission.with(new Operation.ReadEach(each)).mapOutcome(this::withinAnswerLimit));
+      return;
+    }
     Optional<Refusal.Busy> lack =
         operation instanceof Operation.Write && isMemoryFull()
             ? lackOfRoom(parts.stream().mapToInt(Part::shard))
@@ -165,6 +173,13 @@ public final class ShardRouter extends OneGenerationRouter {
                   .start((part, whenPartDone) ->
                       sender.send(part.shard(), whole.part(part.operation(), whenPartDone))));
     }
+  }
+
+  private Outcome withinAnswerLimit(Outcome outcome) {
+    long size = outcome instanceof Outcome.Done(Result all, _) ? SizeEstimate.of(all) : 0;
+    return size <= answerBytes
+        ? outcome
+        : new Outcome.Refused(new Refusal.TooLarge("the answer", size, answerBytes));
   }
 
   private void inParts(Submission whole, BiConsumer<Submission, ExecRouting.Sender> start) {

@@ -70,11 +70,7 @@ public final class ScanCommands {
   public static List<DataCommand> keyRows() {
     return List.of(
         read("scan", -2, ScanCommands::scan, "Iterates over the keys; MATCH, COUNT, TYPE"),
-        read(
-                "keys",
-                2,
-                ScanCommands::keys,
-                "Returns all keys that match a pattern; not a consistent snapshot")
+        read("keys", 2, ScanCommands::keys, "Returns all keys that match a pattern")
             .with(Trait.DANGEROUS),
         read(
             "randomkey",

@@ -2,6 +2,7 @@ package dev.memdi.routing.guard;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
+import dev.memdi.api.Condition;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Operation;
@@ -44,6 +45,14 @@ final class EqualCommands {
       case Operation.Exec exec -> of(exec.steps());
       case Operation.Coordination _, Operation.Fetch _ -> Stream.of("sync");
     };
+  }
+
+  /** Whether it is a batch of unconditional sets, which {@code MSET} is equivalent to as well. */
+  static boolean isMset(Operation operation) {
+    return operation instanceof Operation.Batch(var checks, var changes)
+        && checks.isEmpty()
+        && changes.stream()
+            .allMatch(change -> change instanceof Operation.Set(_, _, _, Condition.Always _));
   }
 
   private static Stream<String> of(Step step) {

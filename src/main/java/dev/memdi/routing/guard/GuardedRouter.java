@@ -233,6 +233,20 @@ public final class GuardedRouter implements Router {
     }
   }
 
+  /**
+   * Reads the revision of each shard, with the options of {@code like}, and completes that. It
+   * names no key of a client, so it needs no permission.
+   */
+  public void revisions(Submission like) {
+    Router view = router.pinned();
+    var any = new Operation.UnchangedSince(List.of(Key.utf8("0")), Revision.NONE);
+    var read = new Operation.ReadEach(List.of(any));
+    List<Part> parts =
+        IntStream.range(0, view.shards()).mapToObj(n -> new Part(n, read, List.of(n))).toList();
+    new OutcomeCollector(read, parts, Long.MAX_VALUE, like.whenDone())
+        .start((part, whenRead) -> view.submit(like.part(read, whenRead).inShard(part.shard())));
+  }
+
   /** Reads several prefixes, and answers as if there were no other keys. */
   private void readAll(
       Consumer<Submission> execution, Submission whole, List<Operation> reads, Prefixes readable) {

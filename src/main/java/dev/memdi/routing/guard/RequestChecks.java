@@ -106,12 +106,21 @@ public final class RequestChecks {
   /** Refuses an operation if the caller may not run the equivalent Redis command. */
   private @Nullable Refusal deniedCommand(PermittedKeys permissions, Operation operation) {
     CommandPermissions commands = permissions.user().grants().commands();
-    if (commands.allowAll()) {
+    if (commands.allowAll() || (commands.allow("mset") && EqualCommands.isMset(operation))) {
       return null;
     }
     String denied =
         EqualCommands.of(operation).filter(name -> !commands.allow(name)).findFirst().orElse(null);
     return denied == null ? null : deny(permissions.user(), denied);
+  }
+
+  public boolean readsAll() {
+    return permissions().read().isAll();
+  }
+
+  /** Checks the commands of an operation that the edge will send in another form. */
+  public Optional<Refusal> refuseCommands(Operation operation) {
+    return Optional.ofNullable(deniedCommand(permissions(), operation));
   }
 
   /** Throws if the caller may not run a command that has no equivalent operation. */

@@ -189,7 +189,7 @@ public final class RespNode implements AutoCloseable {
   }
 
   /** A node that can serve need not have seen all the others yet. */
-  private void awaitMap(int node) {
+  void awaitMap(int node) {
     try (RawRespClient client = raw(node)) {
       Await.value(
           "the map of the cluster",

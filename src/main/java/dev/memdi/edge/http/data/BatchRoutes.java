@@ -19,6 +19,8 @@ import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.RequestContext.Sending;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
+import dev.memdi.routing.Router;
+import dev.memdi.routing.guard.GuardedRouter;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +37,7 @@ public final class BatchRoutes {
     return List.of(
         Route.write(HttpMethods.POST, "/batch", answer(BatchRoutes::batch)),
         Route.read(HttpMethods.POST, "/mget", answer(BatchRoutes::getMany)),
-        Route.write(HttpMethods.POST, "/mset", answer(BatchRoutes::setMany)));
+        Route.write(HttpMethods.POST, "/mset", answer(BatchRoutes::setMany), "atomic"));
   }
 
   /**
@@ -51,11 +53,27 @@ public final class BatchRoutes {
             Operation operation = parse.apply(fields, context.limits().batchOperations());
             fields.end();
             return sending
-                .submit(inDatabase(context.database(), operation))
+                .submit(inDatabase(context.database(), atomically(operation, context)))
                 .thenApplyAsync(
                     done -> many(resultKeys(operation), done), context.backend().executor());
           });
     };
+  }
+
+  /** An {@code /mset} becomes a batch, unless it is a bulk load. */
+  private static Operation atomically(Operation operation, RequestContext context) {
+    if (!(operation instanceof Operation.SetMany many)) {
+      return operation;
+    }
+    Router router = context.router();
+    if (!(context.text("atomic").isEmpty() ? router.hasLeaders() : context.flag("atomic"))) {
+      return many;
+    }
+    context.rejectIf(router.keyspace().refuseLeadersWork("atomic=true"));
+    if (router instanceof GuardedRouter guard) {
+      context.rejectIf(guard.checks().refuseCommands(many));
+    }
+    return many.atomic();
   }
 
   /** The same operation on the stored keys of a database. */

@@ -158,6 +158,11 @@ public final class Client {
     return isJavaClient;
   }
 
+  /** Whether its library scans all nodes of a cluster, and so finds the keys of replicas again. */
+  public boolean scansReplicas() {
+    return stats.library().startsWith("jedis");
+  }
+
   public void markJavaClient() {
     isJavaClient = true;
   }

@@ -9,8 +9,10 @@ import dev.memdi.api.NodeId;
 import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.routing.LeaderDirectory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Redirects clients of Redis Cluster to the leader of a key's shard, if {@code
@@ -31,11 +33,7 @@ public record Redirection(boolean isOn, NodeId self, LeaderDirectory leaders) {
    * @param reads whether the command only reads, so that a replica may serve it
    */
   public void check(List<Bytes> keys, Client client, boolean reads) {
-    // the web console and the Java API can't follow a redirection
-    if (!isOn
-        || keys.isEmpty()
-        || client.isJavaClient()
-        || client.node().caller().origin().protocol().equals("http")) {
+    if (keys.isEmpty() || !appliesTo(client)) {
       return;
     }
     int slot = HashSlot.of(new Key(keys.getFirst()));
@@ -56,6 +54,44 @@ public record Redirection(boolean isOn, NodeId self, LeaderDirectory leaders) {
             throw new CommandException("MOVED " + slot + " " + node);
           });
     }
+  }
+
+  /** The web console and the Java API can't follow a redirection. */
+  private boolean appliesTo(Client client) {
+    return isOn
+        && !client.isJavaClient()
+        && !client.node().caller().origin().protocol().equals("http");
+  }
+
+  /** Whether the client adds up the keys of several masters, as in Redis Cluster. */
+  public boolean dividesKeysFor(Client client) {
+    return appliesTo(client) && client.router().hasLeaders();
+  }
+
+  /**
+   * The shards whose keys this node lists and counts, numbered from 0: those that it leads. If it
+   * leads none, it is a replica of the first shard's leader, and has that node's keys. Throws if
+   * the client might miss a shard at all nodes.
+   */
+  public List<Integer> shardsToList(Keyspace keyspace, Client client) {
+    List<String> names = new ArrayList<>();
+    for (int shard = keyspace.first(); shard < keyspace.end(); shard++) {
+      Optional<NodeId> leader = leaders.leader(shard);
+      if (leader.isEmpty()
+          ? leaders.isAssigned(shard, self.name())
+          : !isSelf(leader.get()) && !canMove(shard)) {
+        throw new CommandException(
+            "CLUSTERDOWN shard %d has no leader that clients can reach: try again"
+                .formatted(shard));
+      }
+      names.add(leaders.probableLeader(shard, self.name()).map(NodeId::name).orElse(""));
+    }
+    String master =
+        names.contains(self.name()) || client.scansReplicas() ? self.name() : names.getFirst();
+    return IntStream.range(0, names.size())
+        .filter(n -> names.get(n).equals(master))
+        .boxed()
+        .toList();
   }
 
   /** Whether another node is known to lead a shard. */

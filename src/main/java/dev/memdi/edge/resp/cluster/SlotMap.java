@@ -80,6 +80,16 @@ public record SlotMap(RedisNode self, List<RedisNode> nodes, List<Range> ranges)
     return new Range(from, to, shard, leader, led.isPresent(), replicas);
   }
 
+  /** The same ranges, all with one master and with these replicas. */
+  SlotMap withMaster(RedisNode master, List<RedisNode> replicas) {
+    return new SlotMap(
+        self,
+        nodes,
+        ranges.stream()
+            .map(it -> new Range(it.from, it.to, it.shard, master, it.known, replicas))
+            .toList());
+  }
+
   public List<Range> ledBy(RedisNode node) {
     return ranges.stream().filter(range -> range.leader().equals(node)).toList();
   }

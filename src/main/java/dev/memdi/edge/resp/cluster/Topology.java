@@ -9,6 +9,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Router;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +42,31 @@ public final class Topology {
           ClusterView view = leaders.view();
           return SlotMap.of(keyspace, shards, view, RedisNode.self(view, self.name(), local));
         });
+  }
+
+  /**
+   * The map without redirects. Each node then lists all keys, so there must be only one master: the
+   * primary, or a stand-in while that fails.
+   *
+   * @param scansReplicas whether the client must learn of no replica. Its master is then another
+   *     node than the one that it has asked, so that it knows two nodes if one fails
+   */
+  public SlotMap withOneMaster(SlotMap map, boolean scansReplicas) {
+    Optional<String> primary = leaders.primary().name();
+    RedisNode master =
+        map.nodes().stream()
+            .filter(node -> !(scansReplicas && node.equals(map.self())))
+            .filter(node ->
+                leaders
+                    .view()
+                    .named(node.name())
+                    .filter(it -> leaders.seemsAlive(it.id()))
+                    .isPresent())
+            .max(Comparator.comparing(node -> primary.equals(Optional.of(node.name()))))
+            .orElse(map.self());
+    return map.withMaster(
+        master,
+        map.nodes().stream().filter(node -> !scansReplicas && !node.equals(master)).toList());
   }
 
   /** The shards as this node's own replicas know them; if it has none of some, the cluster's. */

@@ -2,6 +2,7 @@ package dev.memdi.edge.resp.command.data;
 
 import dev.memdi.access.AuditLog;
 import dev.memdi.access.Verb;
+import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Database;
@@ -11,6 +12,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.api.resharding.Retirement;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.key.KeyCommands;
@@ -19,10 +21,14 @@ import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.scan.Cursors;
 import dev.memdi.command.scan.KeyPages;
 import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.routing.ClientMemory;
+import dev.memdi.routing.OutcomeCollector;
+import dev.memdi.routing.OutcomeCollector.Part;
 import dev.memdi.routing.Pacing;
+import dev.memdi.routing.Router;
 import dev.memdi.routing.Submission;
 import dev.memdi.routing.command.CommandBatch;
 import java.util.List;
@@ -37,6 +43,8 @@ final class ConnectionPages implements KeyPages {
   private Consistency consistency;
   private Consumer<AuditLog.Outcome> audit = _ -> {};
   private Consumer<Reply> whenDone = _ -> {};
+  private Consumer<ReplyValue> whenRead = this::send;
+  private long keysRead; // one by one, since the last first page
   private ClientMemory.@Nullable AnswerSpace space; // for a list of keys
 
   ConnectionPages(Call call) {
@@ -50,6 +58,17 @@ final class ConnectionPages implements KeyPages {
       whenDone = replies;
       work.run();
     });
+  }
+
+  /** Runs work that ends with {@link #reply}, and passes the reply on instead of sending it. */
+  void collect(Runnable work, Consumer<ReplyValue> next) {
+    whenRead = next;
+    work.run();
+  }
+
+  /** How many keys a coordinator would have to read one by one for the same reply. */
+  long keysRead() {
+    return keysRead;
   }
 
   @Override
@@ -110,7 +129,13 @@ final class ConnectionPages implements KeyPages {
       return;
     }
 
-    read(new Operation.Names(stored, after, limit), result -> next.accept((Result.Page) result));
+    read(
+        new Operation.Names(stored, after, limit),
+        result -> {
+          Result.Page page = (Result.Page) result;
+          keysRead = (after.isEmpty() ? 0 : keysRead) + page.entries().size();
+          next.accept(page);
+        });
   }
 
   @Override
@@ -121,7 +146,11 @@ final class ConnectionPages implements KeyPages {
     }
     read(
         new Operation.Count(Database.prefix(database)),
-        result -> next.accept(((Result.Counted) result).keys()));
+        result -> {
+          long keys = ((Result.Counted) result).keys();
+          keysRead = call.client().router().checks().readsAll() ? 0 : keys;
+          next.accept(keys);
+        });
   }
 
   @Override
@@ -188,6 +217,10 @@ final class ConnectionPages implements KeyPages {
 
   @Override
   public void reply(ReplyValue reply) {
+    whenRead.accept(reply);
+  }
+
+  void send(ReplyValue reply) {
     audit.accept(
         reply instanceof ReplyValue.Failure ? AuditLog.Outcome.UNKNOWN : AuditLog.Outcome.DONE);
     whenDone.accept(Reply.of(reply));
@@ -205,12 +238,48 @@ final class ConnectionPages implements KeyPages {
   }
 
   private void submit(Operation operation, Consumer<Outcome> next) {
+    if ((operation instanceof Operation.Names || operation instanceof Operation.Count)
+        && !call.command().has(Command.Flag.WRITE)
+        && call.backend().redirection().dividesKeysFor(call.client())) {
+      readOwnShards(operation, next);
+    } else {
+      call.router().submit(submission(operation, next));
+    }
+  }
+
+  Submission submission(Operation operation, Consumer<Outcome> next) {
     CommandBatch.Options options = call.client().options();
-    call.router()
-        .submit(
-            new Submission(options.request(operation, consistency), next)
-                .with(space == null ? Pacing.ORDERED : Pacing.EXEMPT)
-                .abandonedIf(options.givesUp()));
+    return new Submission(options.request(operation, consistency), next)
+        .with(space == null ? Pacing.ORDERED : Pacing.EXEMPT)
+        .abandonedIf(options.givesUp());
+  }
+
+  private void readOwnShards(Operation read, Consumer<Outcome> next) {
+    Router router = call.router().pinned();
+    List<Integer> shards;
+    try {
+      shards = call.backend().redirection().shardsToList(router.keyspace(), call.client());
+    } catch (CommandException e) {
+      next.accept(new Outcome.Refused(e.refusal()));
+      return;
+    }
+    if (shards.isEmpty()) {
+      boolean counts = read instanceof Operation.Count;
+      Result none = counts ? new Result.Counted(0) : new Result.Page(List.of(), false);
+      next.accept(new Outcome.Done(none, new Assurance.Linearizable()));
+      return;
+    }
+    Consumer<Outcome> joined =
+        outcome -> {
+          if (Retirement.successorIn(outcome).isPresent()) {
+            readOwnShards(read, next);
+          } else {
+            next.accept(outcome);
+          }
+        };
+    List<Part> parts = shards.stream().map(shard -> new Part(shard, read, List.of())).toList();
+    new OutcomeCollector(read, parts, replyBytes(), joined)
+        .start((part, whenDone) -> router.submit(submission(read, whenDone).inShard(part.shard())));
   }
 
   private void ifDone(StepAnswers answers, Runnable next) {

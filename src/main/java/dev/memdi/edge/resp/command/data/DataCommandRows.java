@@ -107,7 +107,7 @@ public final class DataCommandRows {
     ConnectionPages pages = new ConnectionPages(call);
     Runnable work = action.plan(call.in(), pages); // checks the arguments and the permissions
     if (!call.joinsTransaction()) {
-      return pages.later(work);
+      return pages.later(OneMoment.isNeededFor(call) ? new OneMoment(call, pages, work) : work);
     } else if (!call.isAtomicFlush()) {
       return asScript(call, List.of());
     }

@@ -84,6 +84,10 @@ public final class ClusterCommands {
     return new Plan.Later(whenDone ->
         topology
             .slotMap(client.router().keyspace(), client.local())
+            .thenApply(map ->
+                call.redirects() || !call.hasLeaders()
+                    ? map
+                    : topology.withOneMaster(map, client.scansReplicas()))
             .thenApply(reply)
             .thenAccept(whenDone));
   }
@@ -156,14 +160,18 @@ public final class ClusterCommands {
   }
 
   /**
-   * Lists every node as a master, since the format can't express that a master also holds replicas.
+   * A node without slots is a replica of the first master. The format allows no node to be both.
    */
   private static Reply nodes(SlotMap map) {
     StringBuilder text = new StringBuilder();
     for (RedisNode node : map.nodes()) {
       text.append(node.id()).append(' ').append(node.address()).append('@').append(node.bus());
-      text.append(node.equals(map.self()) ? " myself,master" : " master");
-      text.append(" - 0 0 ").append(epoch(map.ledBy(node))).append(" connected");
+      text.append(node.equals(map.self()) ? " myself," : " ");
+      text.append(
+          map.ledBy(node).isEmpty()
+              ? "slave " + map.ranges().getFirst().leader().id()
+              : "master -");
+      text.append(" 0 0 ").append(epoch(map.ledBy(node))).append(" connected");
       appendRanges(map.ledBy(node), text);
       text.append('\n');
     }

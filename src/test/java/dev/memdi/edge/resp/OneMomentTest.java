@@ -1,0 +1,207 @@
+package dev.memdi.edge.resp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.memdi.KeyValues;
+import dev.memdi.MemdiClient;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.testing.Await;
+import dev.memdi.testing.SharedClusters;
+import dev.memdi.testing.TestProfile;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Requests for many keys see and change eight shards with spread leaders at one moment. */
+@Tag("cluster")
+@Tag("long")
+class OneMomentTest {
+  private static final int ROUNDS = TestProfile.count(50, 3000);
+  private static final List<String> NAMES = IntStream.range(0, 32).mapToObj(n -> "k" + n).toList();
+
+  private static RespNode nodes;
+  private static HttpClient http;
+
+  private final Random random = new Random(TestProfile.firstSeed());
+
+  private interface Round {
+    void run(int number) throws Exception;
+  }
+
+  @BeforeAll
+  static void start() {
+    nodes =
+        RespNode.startAtPorts(
+            3,
+            _ ->
+                SharedClusters.STEADY
+                    + "memdi { cluster.shards = 8, node.http { enabled = on, port = 0 } }");
+    http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  }
+
+  @AfterAll
+  static void stop() {
+    http.close();
+    nodes.close();
+  }
+
+  @BeforeEach
+  void flush() {
+    try (RawRespClient client = nodes.raw(0)) {
+      assertThat(client.call("FLUSHALL")).isEqualTo("+OK");
+    }
+  }
+
+  @Test
+  void mgetNeverSeesAPartOfAnMset() throws Exception {
+    String keys = NAMES.stream().collect(Collectors.joining("\",\"", "{\"keys\":[\"", "\"]}"));
+    assertThat(post(0, "/mset", sets(-1)).statusCode()).isEqualTo(200);
+    together(
+        round ->
+            assertThat(post(random.nextInt(3), "/mset", sets(round)).statusCode()).isEqualTo(200),
+        round -> {
+          JsonNode found = new ObjectMapper().readTree(post(round % 3, "/mget", keys).body());
+          assertThat(found.findValuesAsText("value").stream().distinct()).hasSize(1);
+        });
+  }
+
+  @Test
+  void getManyNeverSeesAPartOfASetAll() throws Exception {
+    try (MemdiClient client = MemdiClient.connect("memdi://127.0.0.1:" + nodes.port(0))) {
+      List<KeyValues> stores = List.of(client.keyValues(), nodes.cluster().keyValues(1));
+      together(
+          round -> setAll(stores.get(random.nextInt(2)), round),
+          round ->
+              assertThat(stores.get(round % 2).texts().getMany(NAMES).stream().distinct())
+                  .hasSize(1));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"KEYS *", "DBSIZE"})
+  void renamedKeyIsSeenOnce(String command) throws Exception {
+    try (RawRespClient writer = nodes.raw(1);
+        RawRespClient reader = nodes.raw(2)) {
+      assertThat(writer.call("SET", "at:0", "v")).isEqualTo("+OK");
+      assertThat(
+              writer.call(
+                  "ACL", "SETUSER", "reader", "on", ">secret", "%R~at:*", "+keys", "+dbsize"))
+          .isEqualTo("+OK");
+      assertThat(writer.call("SET", "hidden", "v")).isEqualTo("+OK");
+      Await.value("the user", () -> reader.call("AUTH", "reader", "secret"), "+OK"::equals);
+      AtomicInteger at = new AtomicInteger();
+      together(
+          _ -> {
+            String from = "at:" + at.get();
+            String to = "at:" + at.addAndGet(1 + random.nextInt(9));
+            assertThat(writer.call("RENAME", from, to)).isEqualTo("+OK");
+          },
+          _ -> assertThat(reader.call(command.split(" "))).matches(":1|\\[at:\\d+]"));
+    }
+  }
+
+  /** The writer's deletes and the reader's locks both pass a full keyspace. */
+  @Test
+  void fullKeyspaceIsListedAndCountedWhileKeysAreDeleted() throws Exception {
+    try (RawRespClient writer = nodes.raw(1);
+        RawRespClient reader = nodes.raw(2)) {
+      setAll(nodes.cluster().keyValues(0), 1);
+      assertThat(writer.call("CONFIG", "SET", "maxmemory", "1")).isEqualTo("+OK");
+      try {
+        Await.value("the quota", () -> writer.call("APPEND", "k0", "v"), it -> it.startsWith("-"));
+        together(
+            _ -> assertThat(writer.call("DEL", "none")).isEqualTo(":0"),
+            _ -> {
+              assertThat(reader.call("DBSIZE")).isEqualTo(":" + NAMES.size());
+              assertThat(reader.call("KEYS", "k31")).isEqualTo("[k31]");
+            });
+      } finally {
+        assertThat(writer.call("CONFIG", "SET", "maxmemory", "0")).isEqualTo("+OK");
+        for (int node = 0; node < 3; node++) {
+          int at = node;
+          Await.that(
+              "the end of the quota",
+              () -> !nodes.cluster().node(at).routers().byDefault().isMemoryFull());
+        }
+      }
+    }
+  }
+
+  @Test
+  void bulkLoadSetsAllKeys() throws Exception {
+    assertThat(post(0, "/mset?atomic=false", sets(7)).statusCode()).isEqualTo(200);
+    assertThat(nodes.cluster().keyValues(1).texts().getMany(NAMES))
+        .allMatch(it -> it.orElseThrow().equals("7"));
+  }
+
+  /** Runs both until each has done its rounds, so neither may starve the other. */
+  private static void together(Round write, Round read) throws Exception {
+    AtomicInteger unfinished = new AtomicInteger(2);
+    AtomicBoolean ended = new AtomicBoolean();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      List<Callable<Boolean>> both =
+          List.of(() -> repeat(write, unfinished, ended), () -> repeat(read, unfinished, ended));
+      for (Future<Boolean> one : threads.invokeAll(both)) {
+        one.get();
+      }
+    }
+  }
+
+  private static boolean repeat(Round round, AtomicInteger unfinished, AtomicBoolean ended)
+      throws Exception {
+    try {
+      for (int number = 0; !ended.get(); number++) {
+        round.run(number);
+        if (number == ROUNDS && unfinished.decrementAndGet() == 0) {
+          break;
+        }
+      }
+      return true;
+    } finally {
+      ended.set(true);
+    }
+  }
+
+  private static void setAll(KeyValues store, int value) {
+    store
+        .setAll(NAMES.stream().collect(Collectors.toMap(Key::utf8, _ -> Bytes.utf8("" + value))))
+        .toCompletableFuture()
+        .join();
+  }
+
+  private static String sets(int value) {
+    return NAMES.stream()
+        .map(name -> "{\"key\":\"%s\",\"value\":\"%d\"}".formatted(name, value))
+        .collect(Collectors.joining(",", "{\"sets\":[", "]}"));
+  }
+
+  private static HttpResponse<String> post(int node, String path, String body)
+      throws IOException, InterruptedException {
+    return http.send(
+        HttpRequest.newBuilder(nodes.cluster().httpUri(node).resolve(path))
+            .POST(HttpRequest.BodyPublishers.ofString(body))
+            .build(),
+        HttpResponse.BodyHandlers.ofString());
+  }
+}
