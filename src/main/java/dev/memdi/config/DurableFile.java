@@ -1,5 +1,8 @@
 package dev.memdi.config;
 
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.HashSet;
+import java.util.Set;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -65,12 +68,33 @@ public final class DurableFile {
    * parents get the usual mode.
    */
   public static void createPrivateDirectory(Path directory) throws IOException {
-    if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-      createDirectory(
-          directory.toAbsolutePath(),
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    } else {
-      createDirectory(directory.toAbsolutePath());
+    createDirectory(directory.toAbsolutePath(), mode(directory, "rwx------"));
+  }
+
+  /** The attributes of a new file that only its owner can read, whatever the umask. */
+  public static FileAttribute<?>[] privateMode(Path file) {
+    return mode(file, "rw-------");
+  }
+
+  private static FileAttribute<?>[] mode(Path path, String mode) {
+    return isPosix(path)
+        ? new FileAttribute<?>[] {
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))
+        }
+        : new FileAttribute<?>[0];
+  }
+
+  private static boolean isPosix(Path path) {
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+  }
+
+  /** Takes all permissions for a file or directory from everyone but its owner. */
+  public static void makePrivate(Path path) throws IOException {
+    if (isPosix(path)) {
+      Set<PosixFilePermission> mode = new HashSet<>(Files.getPosixFilePermissions(path));
+      if (mode.retainAll(PosixFilePermissions.fromString("rwx------"))) {
+        Files.setPosixFilePermissions(path, mode);
+      }
     }
   }
 

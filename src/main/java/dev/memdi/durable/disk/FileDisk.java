@@ -1,5 +1,10 @@
 package dev.memdi.durable.disk;
 
+import java.nio.file.OpenOption;
+import java.util.ArrayList;
+import java.util.regex.Pattern;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
@@ -25,8 +30,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** A directory of the file system, locked while it is open. */
+/**
+ * A directory of the file system, locked while it is open. Only the owner can read memdi's files
+ * and enter its folders. The directory keeps its own mode: it may be another user's, or shared.
+ */
 public final class FileDisk implements Disk {
+  private static final Logger LOG = LoggerFactory.getLogger(FileDisk.class);
+
+  /** The names of the files and folders of all releases. */
+  private static final Pattern OWN =
+      Pattern.compile(
+          "(journal|snapshot|engine|damaged)-.*|search-(scratch|oversized)|lock|had-(users|secret)"
+              + "|access|cluster-secret|(catalog(-generation)?|identity|cursors|memdi\\.properties"
+              + "|(leaderless-keyspaces|plugin-directories)\\.txt)(\\.new)?");
+
   /** Not listed as a file. */
   static final String LOCK = "lock";
 
@@ -79,6 +96,7 @@ public final class FileDisk implements Disk {
         if (OPEN.contains(real)) {
           throw inUse(directory);
         }
+        makePrivate(directory);
         FileDisk disk = lock(directory, real);
         OPEN.add(real);
         return disk;
@@ -88,6 +106,32 @@ public final class FileDisk implements Disk {
     } catch (FileAlreadyExistsException e) {
       throw new IOException(e.getFile() + " is not a directory", e);
     }
+  }
+
+  /** Earlier releases followed the umask, and Kubernetes' fsGroup opens files at each mount. */
+  private static void makePrivate(Path directory) throws IOException {
+    List<String> failures = new ArrayList<>();
+    try (Stream<Path> files = Files.list(directory)) {
+      for (Path file : files.filter(FileDisk::isOwn).toList()) {
+        try {
+          DurableFile.makePrivate(file);
+        } catch (IOException e) {
+          failures.add(e.toString());
+        }
+      }
+    }
+    if (!failures.isEmpty()) {
+      LOG.warn(
+          "other users may read {} files in {}; make this user their owner: {}",
+          failures.size(),
+          directory,
+          failures.getFirst());
+    }
+  }
+
+  /** Whether this entry of a data directory is memdi's, unlike the {@code lost+found} of a disk. */
+  public static boolean isOwn(Path file) {
+    return OWN.matcher(String.valueOf(file.getFileName())).matches();
   }
 
   /**
@@ -126,7 +170,7 @@ public final class FileDisk implements Disk {
   }
 
   private static FileDisk lock(Path directory, Path real) throws IOException {
-    FileChannel lockFile = FileChannel.open(directory.resolve(LOCK), CREATE, WRITE);
+    FileChannel lockFile = openPrivate(directory.resolve(LOCK), CREATE, WRITE);
     try {
       FileLock lock = lockFile.tryLock();
       if (lock != null) {
@@ -140,6 +184,10 @@ public final class FileDisk implements Disk {
     }
     lockFile.close();
     throw inUse(directory);
+  }
+
+  private static FileChannel openPrivate(Path file, OpenOption... options) throws IOException {
+    return FileChannel.open(file, new HashSet<>(List.of(options)), DurableFile.privateMode(file));
   }
 
   private static IOException inUse(Path directory) {
@@ -166,7 +214,7 @@ public final class FileDisk implements Disk {
   @Override
   public DiskFile create(String name, long bytes) throws IOException {
     Path path = directory.resolve(name);
-    FileChannel channel = FileChannel.open(path, CREATE_NEW, READ, WRITE);
+    FileChannel channel = openPrivate(path, CREATE_NEW, READ, WRITE);
     try {
       // Writes zeros instead of setting the length. The blocks of a sparse file would be allocated
       // by later writes: that makes syncing slower, and a full disk would be noticed too late.
@@ -238,7 +286,7 @@ public final class FileDisk implements Disk {
     }
     Path unfinished = directory.resolve(subdirectory + UNFINISHED);
     deleteAll(unfinished);
-    Files.createDirectory(unfinished);
+    DurableFile.createPrivateDirectory(unfinished);
     for (String name : names) {
       Files.createLink(unfinished.resolve(name), directory.resolve(name));
     }

@@ -1,5 +1,6 @@
 package dev.memdi.node.shard;
 
+import dev.memdi.config.DurableFile;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
 import dev.memdi.cluster.peer.PeerNote;
@@ -82,7 +83,7 @@ public final class OversizedIndexes implements IndexMemory.Oversized, Peers.Stat
     synchronized (files) {
       try {
         if (isOwn(index)) {
-          Files.createDirectories(parent);
+          DurableFile.createPrivateDirectory(parent);
           Files.write(file, new byte[0]);
         } else {
           Files.deleteIfExists(file);

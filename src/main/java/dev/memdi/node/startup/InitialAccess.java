@@ -122,7 +122,7 @@ public final class InitialAccess {
     }
     try {
       DurableFile.createPrivateDirectory(data);
-      Files.writeString(data.resolve(MARK), "This node does not start without its users.\n");
+      DurableFile.replace(data.resolve(MARK), "This node does not start without its users.\n");
     } catch (IOException e) {
       LOG.debug("cannot write to {}", data, e); // PreflightChecks says what to do
     }

@@ -1,5 +1,6 @@
 package dev.memdi.node.storage;
 
+import dev.memdi.config.DurableFile;
 import dev.memdi.api.EngineNames;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
@@ -165,8 +166,9 @@ public final class EngineNotes {
   /** Creates the folder of an engine, if it is missing. */
   public synchronized Path folder(String engine) throws IOException {
     directory();
-    return Files.createDirectories(
-        folder(storage.settings(), engine)); // durable with the next note
+    Path folder = folder(storage.settings(), engine);
+    DurableFile.createPrivateDirectory(folder);
+    return folder;
   }
 
   private static Path folder(Settings settings, String engine) {

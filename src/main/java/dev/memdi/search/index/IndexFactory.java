@@ -1,5 +1,6 @@
 package dev.memdi.search.index;
 
+import java.nio.file.attribute.PosixFilePermissions;
 import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.SearchException;
 import java.io.IOException;
@@ -62,6 +63,10 @@ public final class IndexFactory {
       if (scratch != null) {
         if (opened == 0) {
           IOUtils.rm(scratch);
+          Files.createDirectories(scratch);
+          if (scratch.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            Files.setPosixFilePermissions(scratch, PosixFilePermissions.fromString("rwx------"));
+          }
         }
         directory = Files.createDirectories(scratch.resolve(Integer.toString(opened++)));
       }

@@ -1,5 +1,6 @@
 package dev.memdi.durable.disk;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -45,5 +46,21 @@ class FileDiskTest {
       assertThatThrownBy(() -> FileDisk.open(folder)).hasMessageContaining("is in use");
     }
     FileDisk.open(folder).close();
+  }
+
+  @Test
+  void filesOfAnEarlierReleaseBecomePrivateAndOthersStay() throws IOException {
+    Path segment = Files.createFile(folder.resolve("journal-1.seg"));
+    Path engine = Files.createDirectory(folder.resolve("engine-rocksdb"));
+    Path foreign = Files.createFile(folder.resolve("catalog.pdf"));
+    for (Path path : List.of(segment, engine, foreign)) {
+      Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxrw-r--"));
+    }
+
+    FileDisk.open(folder).close();
+
+    assertThat(List.of(segment, engine, foreign))
+        .map(path -> PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
+        .containsExactly("rwx------", "rwx------", "rwxrw-r--");
   }
 }
