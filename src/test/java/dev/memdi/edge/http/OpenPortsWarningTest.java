@@ -25,6 +25,11 @@ class OpenPortsWarningTest extends HttpEdgeFixture {
   }
 
   @Test
+  void anonymousAnswersAreKeptFromThePagesOfOtherSites() {
+    assertThat(get("/cluster").header("Cross-Origin-Resource-Policy")).isEqualTo("same-origin");
+  }
+
+  @Test
   void theClusterPageWarnsOfPortsThatEveryoneCanUseUntilThereAreUsers() {
     assertThat(get("/cluster").json().path("warnings"))
         .singleElement()

@@ -40,8 +40,8 @@ public record HttpDispatcher(
   private static final HttpHeader ASK_AGAIN = RawHeader.create("Cache-Control", "no-cache");
 
   /**
-   * Browsers also send stored secrets for images and scripts of other sites' pages, and without TLS
-   * they don't mark such requests. These headers keep the answer from such a page.
+   * Browsers request images and scripts for other sites' pages, also with stored secrets, and
+   * without TLS they don't mark such requests. These headers keep the answer from such a page.
    */
   private static final List<HttpHeader> FOR_OWN_PAGES =
       List.of(
@@ -68,8 +68,7 @@ public record HttpDispatcher(
         answer =
             admitted(found, request, callers)
                 .thenCompose(node ->
-                    answer(
-                        found,
+                    found.answer().to(
                         new RequestContext(request, target, variables, backend, node, body)));
       }
     } catch (RuntimeException e) {
@@ -83,11 +82,11 @@ public record HttpDispatcher(
           body.giveBack();
           if (failure == null) {
             timers.stop(sample, method, template, RequestTimers.DONE);
-            return current(request, response);
+            return current(request, response.addHeaders(FOR_OWN_PAGES));
           }
           Problem problem = problem(failure);
           timers.stop(sample, method, template, problem.type().word());
-          return current(request, problem.response());
+          return current(request, problem.response().addHeaders(FOR_OWN_PAGES));
         });
     return body.isSettled()
         ? whole
@@ -105,13 +104,6 @@ public record HttpDispatcher(
               node.admitTo(route);
               return node;
             });
-  }
-
-  private static CompletionStage<HttpResponse> answer(Route route, RequestContext context) {
-    CompletionStage<HttpResponse> answer = route.answer().to(context);
-    return context.node().caller().user().isAnonymous()
-        ? answer
-        : answer.thenApply(response -> response.addHeaders(FOR_OWN_PAGES));
   }
 
   /**
