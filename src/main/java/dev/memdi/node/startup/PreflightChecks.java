@@ -1,5 +1,6 @@
 package dev.memdi.node.startup;
 
+import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.Config;
 import dev.memdi.CannotStartException;
 import dev.memdi.access.AccessControl;
@@ -67,7 +68,7 @@ public final class PreflightChecks {
     OwnHostName.ofThisMachine().await(preflight.clusterHost());
     preflight.checkPorts();
     preflight.checkData();
-    preflight.problems.addAll(ofUsers(preflight.settings, _ -> {})); // the node logs warnings
+    preflight.problems.addAll(ofUsers(preflight.settings, System.getenv(), _ -> {}));
     if (!preflight.problems.isEmpty()) {
       throw new CannotStartException(preflight.problems);
     }
@@ -177,15 +178,16 @@ public final class PreflightChecks {
    *
    * @param warnings gets all ports that everyone can use
    */
-  static List<String> ofUsers(Settings settings, Consumer<String> warnings) {
+  static List<String> ofUsers(Settings settings, Map<String, String> environment, Consumer<String> warnings) {
     UserFeed cached = new UserFeed();
     OpenPorts ports = OpenPorts.of(settings.node());
     // a cached catalog in a database can't be read yet: the node checks each port as it opens it
     boolean isInDatabase = settings.storesOnDisk() && !settings.node().storage().isEmbedded();
     List<String> all = new ArrayList<>(isInDatabase ? List.of() : ports.settings());
-    boolean isTrusting = settings.tls().certFile().isEmpty(); // a node that joins reads all keys
-    all.addAll(
-        OpenPorts.of("memdi.cluster.host", isTrusting, settings.cluster().host()).settings());
+    OpenPorts ofNodes = OpenPorts.of("memdi.cluster.host", true, settings.cluster().host());
+    if (!ofNodes.settings().isEmpty() && admitsAnyNode(settings, environment)) {
+      all.addAll(ofNodes.settings());
+    }
     cached.follow(UserEntries.all(CatalogFiles.peek(settings)));
     var cluster =
         new AccessControl.Cluster(
@@ -203,6 +205,12 @@ public final class PreflightChecks {
       }
       return refusals;
     }
+  }
+
+  /** Whether a node can join without a proof, and so read all keys. */
+  private static boolean admitsAnyNode(Settings settings, Map<String, String> environment) {
+    return settings.tls().certFile().isEmpty()
+        && new SecretChoice(settings, environment).apply(ConfigFactory.empty(), false).isEmpty();
   }
 
   private void checkData() {

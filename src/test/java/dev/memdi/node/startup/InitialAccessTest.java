@@ -116,11 +116,16 @@ class InitialAccessTest {
     for (String host : List.of("node.http.host = 0.0.0.0", "cluster.host = 192.0.2.1")) {
       assertThat(refusals("memdi." + host, whole)).singleElement().asString().contains(host);
     }
+    Settings exposed =
+        Settings.from(ConfigFactory.parseString("memdi.cluster.host = 192.0.2.1").withFallback(whole));
+    Map<String, String> secret = Map.of("MEMDI_CLUSTER_SECRET", Secrets.generate());
+    Files.delete(directory.resolve("memdi.properties"));
+    assertThat(PreflightChecks.ofUsers(exposed, secret, _ -> {})).isEmpty();
   }
 
   private static List<String> refusals(String line, Config config) {
     return PreflightChecks.ofUsers(
-        Settings.from(ConfigFactory.parseString(line).withFallback(config)), _ -> {});
+        Settings.from(ConfigFactory.parseString(line).withFallback(config)), Map.of(), _ -> {});
   }
 
   @Test
