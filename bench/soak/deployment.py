@@ -9,7 +9,7 @@ HTTP, RESP, SENTINEL, CLUSTER = 3001, 6379, 26379, 25521
 PATIENCE_SECONDS = 180
 # the rights that docs/access.md gives an application
 APPLICATION = ["--role=writer"] + ["--rule=" + rule for rule in (
-    "-@dangerous", "+config|get", "+config|set", "+client|list", "+info", "+keys", "+role")]
+    "-@dangerous", "+config|get", "+client|list", "+info", "+keys", "+role")]
 
 
 class Failure(Exception):

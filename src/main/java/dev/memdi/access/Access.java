@@ -27,8 +27,10 @@ public interface Access {
   /**
    * As in Redis, a connection is authenticated as {@code default} while that user needs no
    * password. So it stays authenticated when {@code default} gets one.
+   *
+   * @param secret what the client has sent, which counts if the node's users prove to be outdated
    */
-  Caller authenticateByDefault(Caller caller);
+  Caller authenticateByDefault(Caller caller, Optional<Bytes> secret);
 
   /** All users of the file and of the cluster, by name. */
   List<User> users();

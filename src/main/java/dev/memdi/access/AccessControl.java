@@ -104,7 +104,7 @@ public final class AccessControl implements Access, AutoCloseable {
     this.cluster = cluster;
     this.isProtected = settings.anonymous().isEmpty();
     this.file = UserSource.open(settings);
-    this.users = new JoinedUsers(file::current, cluster.feed()::users, cluster.commands());
+    this.users = new JoinedUsers(file::current, cluster.feed(), cluster.commands());
     cluster.feed().listen(users::join);
     this.digests =
         new FileDigests(cluster.feed(), file::current, cluster.adminSecret().get(), hashing);
@@ -249,8 +249,7 @@ public final class AccessControl implements Access, AutoCloseable {
     Optional<Caller> caller =
         match
             .map(found ->
-                new Authenticated(
-                    users, found.account().user().name(), Optional.of(found), () -> User.NOBODY))
+                users.signIn(list -> userIn(list, found.account().user().name(), found.secret())))
             .map(user -> new Caller(origin, user))
             .filter(found -> !found.user().isAnonymous()); // the file may have changed meanwhile
     if (caller.isPresent()) {
@@ -264,6 +263,14 @@ public final class AccessControl implements Access, AutoCloseable {
     return WRONG;
   }
 
+  /** The user of a connection that has shown this secret; {@link User#REMOVED} if it is wrong. */
+  private Supplier<User> userIn(UserList list, String name, StoredSecret secret) {
+    Optional<Match> match = list.withStored(name, secret);
+    return match.isPresent()
+        ? new Authenticated(users, name, match, () -> User.NOBODY)
+        : () -> User.REMOVED;
+  }
+
   /** Anonymous while there is no such user: it may be added while the connection lives. */
   @Override
   public Caller callerOf(Origin origin, Optional<String> certifiedUser) {
@@ -275,10 +282,22 @@ public final class AccessControl implements Access, AutoCloseable {
   }
 
   @Override
-  public Caller authenticateByDefault(Caller caller) {
-    return needsUser(caller.origin())
-        ? caller
-        : new Caller(caller.origin(), users.authenticateByDefault(caller.current()));
+  public Caller authenticateByDefault(Caller caller, Optional<Bytes> secret) {
+    Optional<Supplier<User>> open = users.authenticateByDefault(caller.current());
+    if (open.isEmpty() || needsUser(caller.origin())) {
+      return caller;
+    }
+    Optional<StoredSecret> hash = secret.map(Secrets::sha256).map(StoredSecret.Generated::new);
+    return new Caller(
+        caller.origin(),
+        users.signIn(list -> {
+          if (list.account(UserRules.DEFAULT).isEmpty()) {
+            return open.get();
+          }
+          return caller.user().isAnonymous()
+              ? hash.map(it -> userIn(list, UserRules.DEFAULT, it)).orElse(() -> User.REMOVED)
+              : caller.current(); // by its certificate
+        }));
   }
 
   /**
@@ -300,6 +319,7 @@ public final class AccessControl implements Access, AutoCloseable {
       this.stranger = stranger;
       this.name = name;
       this.match = match;
+      this.wasOfCluster = match.flatMap(then -> then.account().id()).isPresent();
       this.known = in(users.current());
     }
 

@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,10 +26,11 @@ final class JoinedUsers {
   private final Supplier<UserList> file;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
-  private final Supplier<Optional<SortedMap<String, UserFeed.Stored>>> cluster;
+  private final UserFeed cluster;
   private final Supplier<List<RuledCommand>> commands;
   private Map<String, Account> ruled = new TreeMap<>();
   private volatile UserList current;
+  private volatile Optional<UserList> firstOfCatalog = Optional.empty(); // that was current
   private volatile boolean isWaiting;
   private volatile Default byDefault = new Default(User.NOBODY, false, 0);
 
@@ -39,10 +42,7 @@ final class JoinedUsers {
    */
   private record Default(User user, boolean isOpen, long lockouts) {}
 
-  JoinedUsers(
-      Supplier<UserList> file,
-      Supplier<Optional<SortedMap<String, UserFeed.Stored>>> cluster,
-      Supplier<List<RuledCommand>> commands) {
+  JoinedUsers(Supplier<UserList> file, UserFeed cluster, Supplier<List<RuledCommand>> commands) {
     this.file = file;
     this.cluster = cluster;
     this.commands = commands;
@@ -58,18 +58,37 @@ final class JoinedUsers {
     return isWaiting;
   }
 
-  /** See {@link Access#authenticateByDefault}. */
-  Supplier<User> authenticateByDefault(Supplier<User> user) {
+  /**
+   * The user that {@code check} finds in the present list. If that list may be outdated, the check
+   * is repeated once, with the first current list.
+   */
+  Supplier<User> signIn(Function<UserList, Supplier<User>> check) {
+    boolean isFinal = firstOfCatalog.isPresent();
+    Supplier<User> now = check.apply(current);
+    if (isFinal) {
+      return now;
+    }
+    AtomicReference<Optional<Supplier<User>>> checked = new AtomicReference<>(Optional.empty());
+    return () -> {
+      if (checked.get().isEmpty()) {
+        firstOfCatalog.map(check).ifPresent(user -> checked.set(Optional.of(user)));
+      }
+      return checked.get().orElse(now).get();
+    };
+  }
+
+  /** See {@link Access#authenticateByDefault}. Empty if {@code default} is not open. */
+  Optional<Supplier<User>> authenticateByDefault(Supplier<User> user) {
     Default then = byDefault;
     if (!then.isOpen()) {
-      return user;
+      return Optional.empty();
     }
-    return () -> {
+    return Optional.of(() -> {
       User own = user.get();
       Default now = byDefault;
       boolean isDefault = own.isAnonymous() && !own.isRemoved();
       return isDefault && now.lockouts() == then.lockouts() ? now.user() : own;
-    };
+    });
   }
 
   void listen(Runnable listener) {
@@ -82,7 +101,8 @@ final class JoinedUsers {
 
   /** Call it after each change of the file or the cluster's users. */
   synchronized void join() {
-    Optional<SortedMap<String, UserFeed.Stored>> stored = cluster.get();
+    boolean isCurrent = cluster.isCurrent();
+    Optional<SortedMap<String, UserFeed.Stored>> stored = cluster.users();
     Map<String, Account> now = new TreeMap<>();
     stored.ifPresent(all -> all.forEach((name, user) -> now.put(name, account(name, user))));
     ruled = now;
@@ -119,6 +139,9 @@ final class JoinedUsers {
                 isOpen,
                 byDefault.lockouts());
     current = joined;
+    if (isCurrent && firstOfCatalog.isEmpty()) {
+      firstOfCatalog = Optional.of(joined);
+    }
     isWaiting = stored.isEmpty();
     listeners.forEach(Runnable::run);
   }

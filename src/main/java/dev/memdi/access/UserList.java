@@ -119,14 +119,17 @@ final class UserList {
 
   /** The cluster's user with this name, if it has the secret as Redis stores it, or needs none. */
   Optional<Match> withRedisPassword(String name, Bytes secret) {
-    StoredSecret given = new StoredSecret.Generated(Secrets.sha256(secret));
+    return withStored(name, new StoredSecret.Generated(Secrets.sha256(secret)))
+        .filter(match -> match.account().ruled().isPresent());
+  }
+
+  /** The user with this name, if it has a secret with this hash, or needs none. */
+  Optional<Match> withStored(String name, StoredSecret secret) {
     return account(name)
         .filter(account ->
-            account
-                .ruled()
-                .filter(it -> it.rules().isOpen() || account.secrets().contains(given))
-                .isPresent())
-        .map(account -> new Match(account, given));
+            account.secrets().contains(secret)
+                || account.ruled().filter(it -> it.rules().isOpen()).isPresent())
+        .map(account -> new Match(account, secret));
   }
 
   /** Equal for lists with the same users, permissions and secrets; empty if there are no users. */

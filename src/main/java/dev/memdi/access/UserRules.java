@@ -290,6 +290,11 @@ public final class UserRules {
     return CommandRules.exists(name, table);
   }
 
+  /** Whether this user has a secret that {@code before} lacks. */
+  public boolean addsSecretTo(UserRules before) {
+    return !before.secrets.containsAll(secrets);
+  }
+
   /** The secrets that sign this user in. */
   List<StoredSecret> secrets() {
     return enabled ? List.copyOf(secrets) : List.of();

@@ -9,10 +9,15 @@ import java.util.regex.Pattern;
  * @param createAdmin whether a new node makes the file, if it is missing, with a first user
  * @param anonymous the role of clients that have not authenticated, or {@link #NO_ROLE}; empty for
  *     nothing, except for clients of this machine while there are no users
+ * @param usersInMemory whether a catalog in memory takes passwords, which a restart forgets
  * @param auditWrites whether the audit log includes writes
  */
 public record AccessSettings(
-    String file, boolean createAdmin, String anonymous, boolean auditWrites) {
+    String file,
+    boolean createAdmin,
+    String anonymous,
+    boolean usersInMemory,
+    boolean auditWrites) {
   /** Clients have to authenticate. */
   public static final String NO_ROLE = "none";
 
@@ -33,6 +38,7 @@ public record AccessSettings(
         reader.text(
             "memdi.access.anonymous",
             SettingRange.matching(ROLE, "must be the name of a role, or none")),
+        reader.flag("memdi.access.users-in-memory"),
         reader.flag("memdi.access.audit-writes"));
   }
 

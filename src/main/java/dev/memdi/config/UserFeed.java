@@ -47,6 +47,7 @@ public final class UserFeed {
 
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile Optional<SortedMap<String, Stored>> users = Optional.empty();
+  private volatile boolean isCurrent;
   private volatile Digests fileDigests = Digests.NONE;
   private volatile String catalogId = "";
 
@@ -55,18 +56,34 @@ public final class UserFeed {
     return users;
   }
 
-  /** The users are in force when this returns. */
+  /**
+   * Whether the users have every change from before this node's start. Ask before {@link #users}.
+   */
+  public boolean isCurrent() {
+    return isCurrent;
+  }
+
+  /** Takes the users of a current catalog. They are in force when this returns. */
   public synchronized void follow(SortedMap<String, Stored> stored) {
+    if (!isCurrent || !users.equals(Optional.of(stored))) {
+      users = Optional.of(stored);
+      isCurrent = true;
+      listeners.forEach(Runnable::run);
+    }
+  }
+
+  /** Like {@link #follow}, for a catalog that may be outdated, such as a cached one. */
+  public synchronized void assume(SortedMap<String, Stored> stored) {
     if (!users.equals(Optional.of(stored))) {
       users = Optional.of(stored);
       listeners.forEach(Runnable::run);
     }
   }
 
-  /** Like {@link #follow}, unless this node knows the users already. */
+  /** Like {@link #assume}, unless this node knows the users already. */
   public synchronized void begin(SortedMap<String, Stored> stored) {
     if (users.isEmpty()) {
-      follow(stored);
+      assume(stored);
     }
   }
 

@@ -72,7 +72,7 @@ class AccessControlTest {
   }
 
   private AccessControl open(String anonymous, UserList.Hashing hashing) {
-    return open(new AccessSettings(file().toString(), false, anonymous, false), hashing);
+    return open(new AccessSettings(file().toString(), false, anonymous, false, false), hashing);
   }
 
   private AccessControl open(AccessSettings settings, UserList.Hashing hashing) {
@@ -218,7 +218,7 @@ class AccessControlTest {
     List<Runnable> timers = new CopyOnWriteArrayList<>();
     AccessControl access =
         new AccessControl(
-            new AccessSettings(file().toString(), false, "", false),
+            new AccessSettings(file().toString(), false, "", false, false),
             "a",
             clock,
             meters,
@@ -516,7 +516,7 @@ class AccessControlTest {
 
   @Test
   void withoutAFileEveryoneMayDoEverything() {
-    AccessSettings none = new AccessSettings("", false, "admin", false);
+    AccessSettings none = new AccessSettings("", false, "admin", false, false);
     User anybody = open(none, Secrets::pbkdf2).anonymous(HOME).user();
     assertThat(anybody.grants().isUnlimited()).isTrue();
   }

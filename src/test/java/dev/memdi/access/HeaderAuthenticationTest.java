@@ -26,7 +26,7 @@ class HeaderAuthenticationTest {
   private volatile Runnable duringCheck = () -> {};
   private final AccessControl access =
       new AccessControl(
-          new AccessSettings("", false, "admin", false),
+          new AccessSettings("", false, "admin", false, false),
           "a",
           new ManualClock(),
           meters,

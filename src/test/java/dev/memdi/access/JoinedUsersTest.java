@@ -39,7 +39,7 @@ class JoinedUsersTest {
 
   private AccessControl open(String file, String anonymous) {
     return new AccessControl(
-        new AccessSettings(file, false, anonymous, false),
+        new AccessSettings(file, false, anonymous, false, false),
         "a",
         new ManualClock(),
         new SimpleMeterRegistry(),
@@ -146,11 +146,11 @@ class JoinedUsersTest {
   @Test
   void passwordOfDefaultKeepsOutNewConnectionsOnly() {
     store("default", "on nopass role=reader");
-    Caller early = access.authenticateByDefault(access.anonymous(HOME));
+    Caller early = access.authenticateByDefault(access.anonymous(HOME), Optional.empty());
     assertThat(access.expectsAuthentication()).isFalse();
 
     store("default", "on >one role=reader");
-    Caller late = access.authenticateByDefault(access.anonymous(HOME));
+    Caller late = access.authenticateByDefault(access.anonymous(HOME), Optional.empty());
     assertThat(access.expectsAuthentication()).isTrue();
     assertThat(reads(early)).isTrue();
     assertThat(reads(late)).isFalse();
@@ -159,7 +159,7 @@ class JoinedUsersTest {
   @Test
   void disablingDefaultEndsThePermissionsOfItsConnectionsForGood() {
     store("default", "on nopass role=reader");
-    Caller early = access.authenticateByDefault(access.anonymous(HOME));
+    Caller early = access.authenticateByDefault(access.anonymous(HOME), Optional.empty());
     store("default", "on >one role=reader");
     Caller signedIn = signIn("default", "one").orElseThrow();
     store("default", "on nopass role=reader");
@@ -175,7 +175,8 @@ class JoinedUsersTest {
   @Test
   void connectionOfAnotherUserNeverGetsThePermissionsOfDefault() {
     store("shop", "on >one role=reader");
-    Caller caller = access.authenticateByDefault(signIn("shop", "one").orElseThrow());
+    Caller caller =
+        access.authenticateByDefault(signIn("shop", "one").orElseThrow(), Optional.empty());
     assertThat(caller.user().name()).isEqualTo("shop");
 
     delete("shop");
@@ -185,7 +186,7 @@ class JoinedUsersTest {
 
   @Test
   void connectionFromBeforeTheUsersAreKnownIsNotAuthenticatedAsDefault() {
-    Caller caller = access.authenticateByDefault(access.anonymous(HOME));
+    Caller caller = access.authenticateByDefault(access.anonymous(HOME), Optional.empty());
     assertThat(reads(caller)).isFalse();
     assertThat(access.authenticate(HOME, Bytes.utf8(secret)).toCompletableFuture().join())
         .isInstanceOf(Authentication.Busy.class);
@@ -216,7 +217,8 @@ class JoinedUsersTest {
 
     assertThat(access.expectsAuthentication()).isTrue();
     assertThat(signIn("default", "any")).isEmpty();
-    assertThat(reads(access.authenticateByDefault(access.anonymous(HOME)))).isFalse();
+    assertThat(reads(access.authenticateByDefault(access.anonymous(HOME), Optional.empty())))
+        .isFalse();
   }
 
   @Test
@@ -237,7 +239,11 @@ class JoinedUsersTest {
 
     delete("default");
 
-    assertThat(List.of(waiting, certified, access.authenticateByDefault(access.anonymous(AFAR))))
+    assertThat(
+            List.of(
+                waiting,
+                certified,
+                access.authenticateByDefault(access.anonymous(AFAR), Optional.empty())))
         .noneMatch(JoinedUsersTest::reads);
     assertThat(reads(access.anonymous(new Origin("resp", "fe80:0:0:0:0:0:0:1%nic")))).isFalse();
     assertThat(reads(access.anonymous(HOME))).isTrue();
@@ -253,11 +259,61 @@ class JoinedUsersTest {
     access.close();
     access = open("", "admin");
     delete("default");
-    Caller early = access.authenticateByDefault(access.anonymous(AFAR));
+    Caller early = access.authenticateByDefault(access.anonymous(AFAR), Optional.empty());
 
     store("default", "on >one ~* +@all");
 
     assertThat(reads(early)).isTrue();
     assertThat(reads(access.anonymous(AFAR))).isFalse();
+  }
+
+  private void cache(String name, String rules) {
+    catalog.put(name, new UserFeed.Stored(name, rules(rules).rules()));
+    feed.assume(new TreeMap<>(catalog));
+  }
+
+  private Caller asDefault(Optional<String> password) {
+    return access.authenticateByDefault(access.anonymous(HOME), password.map(Bytes::utf8));
+  }
+
+  @Test
+  void signInAgainstCachedUsersIsCheckedOnceAgainstTheCurrentOnes() {
+    cache("shop", "on >old >kept role=reader");
+    Caller withdrawn = signIn("shop", "old").orElseThrow();
+    Caller right = signIn("shop", "kept").orElseThrow();
+    assertThat(List.of(withdrawn, right)).allMatch(JoinedUsersTest::reads);
+
+    store("shop", "created again", "on >kept role=reader");
+    store("shop", "created again", "on >later role=reader");
+
+    assertThat(withdrawn.user().isRemoved()).isTrue();
+    assertThat(reads(right)).isTrue();
+  }
+
+  @Test
+  void defaultOfCachedUsersEndsUnlessItHasSentThePassword() {
+    cache("shop", "on role=reader");
+    Caller silent = asDefault(Optional.empty());
+    Caller wrong = asDefault(Optional.of("guess"));
+    Caller right = asDefault(Optional.of("word"));
+    Caller certified =
+        access.authenticateByDefault(access.callerOf(HOME, Optional.of("shop")), Optional.empty());
+    assertThat(List.of(silent, wrong, right)).allMatch(JoinedUsersTest::reads);
+
+    store("default", "on >word ~* +@all");
+
+    assertThat(List.of(silent, wrong)).allMatch(caller -> caller.user().isRemoved());
+    assertThat(List.of(right, certified)).allMatch(JoinedUsersTest::reads);
+  }
+
+  @Test
+  void defaultOfCachedUsersThatWereCurrentOutlastsALaterPassword() {
+    cache("shop", "on role=reader");
+    Caller early = asDefault(Optional.empty());
+    feed.follow(new TreeMap<>(catalog));
+
+    store("default", "on >word ~* +@all");
+
+    assertThat(reads(early)).isTrue();
   }
 }

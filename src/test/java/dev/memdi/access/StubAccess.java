@@ -1,5 +1,6 @@
 package dev.memdi.access;
 
+import dev.memdi.api.Bytes;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -8,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 /** Access without users of a cluster. */
 interface StubAccess extends Access {
   @Override
-  default Caller authenticateByDefault(Caller caller) {
+  default Caller authenticateByDefault(Caller caller, Optional<Bytes> secret) {
     return caller;
   }
 

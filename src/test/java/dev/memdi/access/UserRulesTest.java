@@ -197,7 +197,7 @@ class UserRulesTest {
   void nodeIsClosedUntilItKnowsTheUsers() {
     UserFeed feed = new UserFeed();
     var cluster = new AccessControl.Cluster(feed, List::of, Duration.ZERO, Optional::empty);
-    var settings = new AccessSettings("", false, "admin", false);
+    var settings = new AccessSettings("", false, "admin", false, false);
     Origin origin = new Origin("http", "192.0.2.1");
     try (var access =
         new AccessControl(settings, "a", new MachineClock(), new SimpleMeterRegistry(), cluster)) {

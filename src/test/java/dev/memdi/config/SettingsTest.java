@@ -155,7 +155,7 @@ class SettingsTest {
             assertEquals(
                 new RequestDefaults(Duration.ofSeconds(5), Ack.QUORUM, Consistency.LINEARIZABLE),
                 settings.requests()),
-        () -> assertEquals(new AccessSettings("", false, "", false), settings.access()),
+        () -> assertEquals(new AccessSettings("", false, "", false, false), settings.access()),
         () ->
             assertEquals(
                 new TlsSettings(

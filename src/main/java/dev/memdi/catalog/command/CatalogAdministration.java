@@ -306,7 +306,7 @@ public final class CatalogAdministration implements ClusterAdministration {
   private UserChanges users() {
     CatalogClient client = begin();
     return new UserChanges(
-        client, new CatalogSpread(this::catalogState, client), clock, userGrowth);
+        client, new CatalogSpread(this::catalogState, client), clock, userGrowth, parts.live());
   }
 
   private NodeDrains drains() {

@@ -10,10 +10,13 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.admin.AdminCommand.ChangeUser;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.UserEntries;
+import dev.memdi.config.LiveSettings;
+import dev.memdi.config.Settings;
 import dev.memdi.config.UserFeed;
 import dev.memdi.routing.Administration.Verdict;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -26,11 +29,34 @@ import java.util.function.Supplier;
  * @param growthInFlight the heap that this node's unfinished changes add to the users
  */
 record UserChanges(
-    CatalogClient client, CatalogSpread spread, Clock clock, AtomicLong growthInFlight) {
+    CatalogClient client,
+    CatalogSpread spread,
+    Clock clock,
+    AtomicLong growthInFlight,
+    LiveSettings live) {
+  private static final String IN_MEMORY =
+      "this cluster is in memory, so a restart would forget that. Give the nodes data directories"
+          + " (--data), or a user file (memdi.access.file): memdi user add NAME --file users.conf";
+
   private static final String ADVICE = "look at the users before you try again";
 
   CompletionStage<Verdict> change(ChangeUser command) {
-    return attempt(catalog -> change(command, catalog));
+    // or the change would end the connections that were rightly opened before it, also its own
+    UserFeed feed = live.users();
+    return client
+        .deadline()
+        .poll(() -> CompletableFuture.completedFuture(feed.isCurrent() || feed.users().isEmpty()))
+        .thenCompose(_ -> attempt(catalog -> change(command, catalog)));
+  }
+
+  /** Whether a restart would forget a new password, or what keeps anonymous clients out. */
+  private boolean isForgotten(String name, UserRules before, UserRules after) {
+    Settings settings = live.get();
+    boolean limitsDefault =
+        name.equals(UserRules.DEFAULT) && !after.rules().equals(UserRules.initial(name).rules());
+    return !settings.cluster().keyspaces().areOnDisk()
+        && !settings.access().usersInMemory()
+        && (limitsDefault || after.addsSecretTo(before));
   }
 
   private CompletionStage<Verdict> change(ChangeUser command, ClusterCatalog catalog) {
@@ -51,7 +77,11 @@ record UserChanges(
     List<String> rules;
     try { // the edges know the commands, and have checked their names
       UserRules present = before == null ? UserRules.initial(name) : UserRules.of(before.rules());
-      rules = present.with(command.rules(), _ -> true).rules();
+      UserRules changed = present.with(command.rules(), _ -> true);
+      if (isForgotten(name, present, changed)) {
+        return impossible(IN_MEMORY);
+      }
+      rules = changed.rules();
     } catch (IllegalArgumentException e) {
       return impossible(String.valueOf(e.getMessage()));
     }

@@ -159,7 +159,7 @@ public final class UserCommand extends CommandGroup {
             + " that do not authenticate.",
         "",
         "  memdi user set default off",
-        "  memdi user set shop -- -@dangerous '+config|set'",
+        "  memdi user set shop -- -@dangerous '+config|get'",
         ""
       },
       mixinStandardHelpOptions = true)

@@ -25,6 +25,7 @@ import dev.memdi.cluster.LeaderPreference;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.PlacementConfig;
+import dev.memdi.config.UserFeed;
 import dev.memdi.node.logging.LogLevels;
 import dev.memdi.node.parts.EventContext;
 import dev.memdi.node.parts.NodeParts;
@@ -118,7 +119,7 @@ public record CatalogActors(
     // not the assignments: replicas may have moved since, and would be moved back
     stored.ifPresent(catalog -> {
       settings.tell(new SettingsFollower.CatalogChanged(catalog));
-      parts.live().users().follow(UserEntries.all(catalog));
+      parts.live().users().assume(UserEntries.all(catalog));
       parts.board().catalogRestored();
       restored.accept(catalog);
     });
@@ -232,7 +233,13 @@ public record CatalogActors(
   }
 
   private void changed(ClusterCatalog catalog) {
-    parts.live().users().follow(UserEntries.all(catalog));
+    UserFeed feed = parts.live().users();
+    // a catalog that resumes from the cache has caught up once it lists this process
+    if (feed.users().isEmpty() || catalog.has(parts.self().id())) {
+      feed.follow(UserEntries.all(catalog));
+    } else {
+      feed.assume(UserEntries.all(catalog));
+    }
     monitor.tell(new PrimaryMonitor.CatalogChanged(catalog));
     writer.tell(new CatalogWriter.CatalogChanged(catalog));
     removals.tell(new RemovalStarter.CatalogChanged(catalog));

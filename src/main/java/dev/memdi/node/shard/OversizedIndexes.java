@@ -1,10 +1,10 @@
 package dev.memdi.node.shard;
 
-import dev.memdi.config.DurableFile;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
 import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
+import dev.memdi.config.DurableFile;
 import dev.memdi.store.search.IndexMemory;
 import java.io.IOException;
 import java.nio.file.Files;

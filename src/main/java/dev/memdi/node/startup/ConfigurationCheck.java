@@ -89,6 +89,7 @@ public final class ConfigurationCheck {
   private void checkUsers(Map<String, String> environment) {
     InitialAccess.preview(config, settings, environment, warnings::add)
         .map(Settings::from)
-        .ifPresent(whole -> problems.addAll(PreflightChecks.ofUsers(whole, environment, warnings::add)));
+        .ifPresent(
+            whole -> problems.addAll(PreflightChecks.ofUsers(whole, environment, warnings::add)));
   }
 }

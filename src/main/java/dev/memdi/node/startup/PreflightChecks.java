@@ -1,7 +1,7 @@
 package dev.memdi.node.startup;
 
-import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.memdi.CannotStartException;
 import dev.memdi.access.AccessControl;
 import dev.memdi.access.OpenPorts;
@@ -178,7 +178,8 @@ public final class PreflightChecks {
    *
    * @param warnings gets all ports that everyone can use
    */
-  static List<String> ofUsers(Settings settings, Map<String, String> environment, Consumer<String> warnings) {
+  static List<String> ofUsers(
+      Settings settings, Map<String, String> environment, Consumer<String> warnings) {
     UserFeed cached = new UserFeed();
     OpenPorts ports = OpenPorts.of(settings.node());
     // a cached catalog in a database can't be read yet: the node checks each port as it opens it

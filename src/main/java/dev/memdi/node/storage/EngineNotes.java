@@ -1,10 +1,10 @@
 package dev.memdi.node.storage;
 
-import dev.memdi.config.DurableFile;
 import dev.memdi.api.EngineNames;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.config.ClusterSettings;
+import dev.memdi.config.DurableFile;
 import dev.memdi.config.InvalidConfigException;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;

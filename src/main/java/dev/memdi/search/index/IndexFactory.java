@@ -1,12 +1,12 @@
 package dev.memdi.search.index;
 
-import java.nio.file.attribute.PosixFilePermissions;
 import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.SearchException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;

@@ -2,6 +2,7 @@ package dev.memdi.catalog.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
 import dev.memdi.MachineClock;
 import dev.memdi.access.ChangedCategories;
 import dev.memdi.access.UserRules;
@@ -11,6 +12,7 @@ import dev.memdi.api.admin.AdminCommand.ChangeUser;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.UserEntries;
+import dev.memdi.config.LiveSettings;
 import dev.memdi.config.UserFeed;
 import dev.memdi.routing.Administration.Verdict;
 import java.time.Duration;
@@ -21,7 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The limit on the rules of all users together. */
+/** Which changes of users the catalog takes. */
 class UserChangesTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final List<String> MANY_PATTERNS =
@@ -33,12 +35,17 @@ class UserChangesTest {
 
   private final OneShardRouter router = new OneShardRouter();
   private final AtomicLong inFlight = new AtomicLong();
+  private LiveSettings live = settings("memdi.access.users-in-memory = on");
+
+  private static LiveSettings settings(String text) {
+    return LiveSettings.of(ConfigFactory.parseString(text));
+  }
 
   private Verdict change(String name, List<String> rules) {
     CatalogClient client = CatalogClients.of(router, CatalogClients.AHEAD, TIMEOUT);
     var noOtherNodes = new CatalogState(true, 0, List.of(), List.of());
     var spread = new CatalogSpread(() -> CompletableFuture.completedFuture(noOtherNodes), client);
-    return new UserChanges(client, spread, new MachineClock(), inFlight)
+    return new UserChanges(client, spread, new MachineClock(), inFlight, live)
         .change(new ChangeUser(name, rules, ChangeUser.Expected.ANY))
         .toCompletableFuture()
         .join();
@@ -132,5 +139,25 @@ class UserChangesTest {
         IntStream.range(0, 40).mapToObj("~tenant-1234:orders-%d:*"::formatted).toList();
     assertThat(UserRules.MAX_USERS * UserRules.heapBytes(rules))
         .isLessThan(UserRules.MAX_HEAP_BYTES);
+  }
+
+  @Test
+  void clusterInMemoryRefusesWhatARestartWouldForgetAndOpen() {
+    change("old", List.of("on", ">word"));
+    live = settings("memdi.cluster.durability = memory");
+
+    assertThat(
+            List.of(
+                change("default", List.of("resetpass", ">word")),
+                change("default", List.of("off")),
+                change("default", List.of("-@all")),
+                change("new", List.of("on", ">word")),
+                change("old", List.of(">second"))))
+        .allSatisfy(verdict -> assertThat(verdict).asString().contains("in memory", "--file"));
+    assertThat(List.of(change("old", List.of("off")), change("default", List.of("nopass"))))
+        .hasOnlyElementsOfType(Verdict.Accepted.class);
+
+    live = settings("memdi.cluster.durability = sync, memdi.node.data = data");
+    assertThat(change("default", List.of(">word"))).isInstanceOf(Verdict.Accepted.class);
   }
 }

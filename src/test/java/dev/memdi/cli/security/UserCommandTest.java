@@ -65,7 +65,7 @@ class UserCommandTest {
   }
 
   private Authentication authenticate(String name, String secret) {
-    AccessSettings settings = new AccessSettings(file().toString(), false, "", false);
+    AccessSettings settings = new AccessSettings(file().toString(), false, "", false, false);
     try (AccessControl access =
         new AccessControl(settings, "a", new SystemClock(), new SimpleMeterRegistry())) {
       return access

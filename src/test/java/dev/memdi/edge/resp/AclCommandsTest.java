@@ -111,7 +111,7 @@ class AclCommandsTest {
   void userOfTheFileIsNotDeletedHere() {
     assertThat(admin.call("ACL", "DELUSER", "admin"))
         .isEqualTo("-ERR admin is in users.conf: remove it there");
-    assertThat(admin.call("ACL", "SAVE")).isEqualTo("+OK");
+    assertThat(admin.call("ACL", "SAVE")).startsWith("-ERR this cluster is in memory");
     assertThat(admin.call("ACL", "LOAD")).isEqualTo("+OK");
   }
 

@@ -75,8 +75,8 @@ class AuditOutcomesTest {
 
   @Test
   void executedCommandsAreDone() {
-    assertThat(linesOf("ACL SAVE", "CLIENT UNBLOCK 0", "SLOWLOG RESET", "PING"))
-        .containsExactly("acl|save,,done", "client|unblock,0,done", "slowlog|reset,,done");
+    assertThat(linesOf("ACL LOG RESET", "CLIENT UNBLOCK 0", "SLOWLOG RESET", "PING"))
+        .containsExactly("acl|log,RESET,done", "client|unblock,0,done", "slowlog|reset,,done");
   }
 
   /** The change would outlast a crash, after which no line with its outcome can follow. */
@@ -137,12 +137,13 @@ class AuditOutcomesTest {
 
   @Test
   void queuedCommandsHaveALineOnlyWhenTheyRun() {
-    assertThat(linesOf("MULTI", "ACL SAVE", "DISCARD")).isEmpty();
-    assertThat(linesOf("MULTI", "ACL SAVE", "SAVE", "EXEC")).containsExactly("save,,failed");
-    assertThat(linesOf("WATCH audited", "SET audited 1", "MULTI", "ACL SAVE", "EXEC")).isEmpty();
-    assertThat(linesOf("MULTI", "CLIENT UNBLOCK x", "ACL SAVE", "DEL audited", "EXEC"))
-        .containsExactly("client|unblock,x,failed", "acl|save,,done");
-    assertThat(linesOf("MULTI", "ACL SAVE", "CONFIG SET nonsense 1", "EXEC"))
+    assertThat(linesOf("MULTI", "ACL LOG RESET", "DISCARD")).isEmpty();
+    assertThat(linesOf("MULTI", "ACL LOG RESET", "SAVE", "EXEC")).containsExactly("save,,failed");
+    assertThat(linesOf("WATCH audited", "SET audited 1", "MULTI", "ACL LOG RESET", "EXEC"))
+        .isEmpty();
+    assertThat(linesOf("MULTI", "CLIENT UNBLOCK x", "ACL LOG RESET", "DEL audited", "EXEC"))
+        .containsExactly("client|unblock,x,failed", "acl|log,RESET,done");
+    assertThat(linesOf("MULTI", "ACL LOG RESET", "CONFIG SET nonsense 1", "EXEC"))
         .as("a refusal that discards the transaction")
         .containsExactly("config|set,nonsense,failed");
   }

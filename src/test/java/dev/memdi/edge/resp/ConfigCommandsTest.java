@@ -99,7 +99,7 @@ class ConfigCommandsTest {
           .isEqualTo("[lua-time-limit, 7, notify-keyspace-events, $E]");
       assertThat(c.call("SET", "t", "1")).isEqualTo("+OK");
       assertThat(b.read()).isEqualTo("[message, __keyevent@0__:set, t]");
-      assertThat(c.call("CONFIG", "REWRITE")).isEqualTo("+OK");
+      assertThat(c.call("CONFIG", "REWRITE")).startsWith("-ERR this cluster is in memory");
     }
   }
 

@@ -55,7 +55,7 @@ class IntrospectionTest {
       assertThat(client.call("ACL", "WHOAMI")).isEqualTo("default");
       assertThat(client.call("ACL", "DELUSER", "default"))
           .isEqualTo("-ERR The 'default' user cannot be removed");
-      assertThat(client.call("ACL", "SAVE")).isEqualTo("+OK");
+      assertThat(client.call("ACL", "SAVE")).startsWith("-ERR this cluster is in memory");
     }
   }
 

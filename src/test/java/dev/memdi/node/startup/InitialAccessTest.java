@@ -117,7 +117,8 @@ class InitialAccessTest {
       assertThat(refusals("memdi." + host, whole)).singleElement().asString().contains(host);
     }
     Settings exposed =
-        Settings.from(ConfigFactory.parseString("memdi.cluster.host = 192.0.2.1").withFallback(whole));
+        Settings.from(
+            ConfigFactory.parseString("memdi.cluster.host = 192.0.2.1").withFallback(whole));
     Map<String, String> secret = Map.of("MEMDI_CLUSTER_SECRET", Secrets.generate());
     Files.delete(directory.resolve("memdi.properties"));
     assertThat(PreflightChecks.ofUsers(exposed, secret, _ -> {})).isEmpty();

@@ -68,8 +68,9 @@ public record HttpDispatcher(
         answer =
             admitted(found, request, callers)
                 .thenCompose(node ->
-                    found.answer().to(
-                        new RequestContext(request, target, variables, backend, node, body)));
+                    found
+                        .answer()
+                        .to(new RequestContext(request, target, variables, backend, node, body)));
       }
     } catch (RuntimeException e) {
       answer = CompletableFuture.failedFuture(e);

@@ -150,7 +150,7 @@ public final class GuardedNode {
 
   /** See {@link dev.memdi.access.Access#authenticateByDefault}. */
   GuardedNode authenticatedByDefault() {
-    return of(node.access().authenticateByDefault(caller));
+    return of(node.access().authenticateByDefault(caller, Optional.empty()));
   }
 
   /** Returns the access of another caller to this node. */

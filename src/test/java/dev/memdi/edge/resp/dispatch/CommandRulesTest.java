@@ -13,7 +13,14 @@ import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.edge.resp.StandardCommands;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharesClusters;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -211,5 +218,55 @@ class CommandRulesTest {
       }
       assertThat(call(client, inScript(List.of("GET", "k")))).contains("ACL failure");
     }
+  }
+
+  /** The rules of the user app in the manual. */
+  private static String rulesOfApplication() throws IOException {
+    String page = Files.readString(Path.of("docs/access.md"));
+    String example = page.split("memdi user add app --role writer", 2)[1].split("```", 2)[0];
+    return Pattern.compile("--rule=([^' \n]+)")
+        .matcher(example)
+        .results()
+        .map(rule -> rule.group(1))
+        .collect(Collectors.joining(" ", "role=writer ", ""));
+  }
+
+  @Test
+  void applicationOfTheManualChangesNoKeyThatItDoesNotName() throws IOException {
+    setRules(rulesOfApplication());
+    Set<String> beyondItsKeys = new TreeSet<>();
+    for (List<String> request : CommandNeedsTest.ofAllCommands()) {
+      Command command = commandOf(request);
+      boolean namesNoKey = command.keys().of(SampleRequests.bytes(request)).isEmpty();
+      if ((namesNoKey && command.categories().contains(Category.WRITE))
+          || List.of(Need.OPERATE, Need.MANAGE).contains(command.needs())) {
+        try (RawRespClient client = connect()) {
+          if (!call(client, request).matches(DENIAL)) {
+            beyondItsKeys.add(command.name());
+          }
+        }
+      }
+    }
+    assertThat(beyondItsKeys)
+        .containsExactly("function|delete", "function|flush", "function|load", "function|restore");
+
+    admin.call("SET", "order", "1");
+    try (RawRespClient client = connect()) {
+      assertThat(call(client, inScript(List.of("FLUSHALL")))).matches(DENIAL);
+    }
+    assertThat(reply("CONFIG SET maxmemory-policy allkeys-random maxmemory 1kb")).matches(DENIAL);
+    assertThat(reply("GET order")).isEqualTo("1");
+  }
+
+  /** Spring Session sets the notifications only if it reads that they lack a class. */
+  @Test
+  void applicationOfTheManualHasWhatItsLibrariesAsk() throws IOException {
+    setRules(rulesOfApplication());
+    assertThat(reply("CONFIG GET notify-keyspace-events")).startsWith("[notify-keyspace-events, ");
+    assertThat(reply("INFO")).contains("redis_version", "maxmemory_policy");
+    assertThat(
+            Stream.of(
+                "CLIENT LIST", "CLIENT SETNAME bull", "KEYS bull:*", "ROLE", "SENTINEL MASTERS"))
+        .allSatisfy(request -> assertThat(reply(request)).doesNotMatch(DENIAL));
   }
 }

@@ -68,7 +68,7 @@ public final class AclCommands {
         server("acl|log", -2, AclCommands::log).admin(Need.MANAGE),
         server("acl|genpass", -2, AclCommands::randomDigits).noScript(),
         server("acl|load", 2, AclCommands::load).admin(Need.MANAGE),
-        server("acl|save", 2, _ -> Plan.now(Reply.OK)).admin(Need.MANAGE),
+        server("acl|save", 2, ConfigCommands::confirmSaved).admin(Need.MANAGE),
         server("acl|setuser", -3, AclCommands::setUser).admin(Need.MANAGE).alone(),
         server("acl|deluser", -3, AclCommands::deleteUsers).admin(Need.MANAGE).alone(),
         help("acl"));

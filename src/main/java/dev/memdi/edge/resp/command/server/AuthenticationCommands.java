@@ -20,6 +20,7 @@ import dev.memdi.edge.resp.protocol.Reply;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** {@code AUTH} and {@code HELLO}, which sign a client in. Secrets appear in no error. */
@@ -66,7 +67,8 @@ public final class AuthenticationCommands {
       requireUserName(call);
       return new Plan.Now(() -> {
         client.authenticate(
-            access.authenticateByDefault(access.anonymous(client.node().caller().origin())));
+            access.authenticateByDefault(
+                access.anonymous(client.node().caller().origin()), Optional.of(secret)));
         return then.reply().get();
       });
     }

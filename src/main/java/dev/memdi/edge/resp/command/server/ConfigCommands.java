@@ -49,8 +49,19 @@ public final class ConfigCommands {
         server("config|get", -3, ConfigCommands::get).admin(Need.USER),
         server("config|set", -4, ConfigCommands::set).admin(Need.OPERATE).alone(),
         server("config|resetstat", 2, ConfigCommands::resetStat).admin(Need.OPERATE).alone(),
-        server("config|rewrite", 2, _ -> Plan.now(Reply.OK)).admin(Need.OPERATE),
+        server("config|rewrite", 2, ConfigCommands::confirmSaved).admin(Need.OPERATE),
         help("config"));
+  }
+
+  /** The catalog stores each parameter and user at once, so there is nothing left to save. */
+  static Plan confirmSaved(Call call) {
+    if (!call.backend().settings().cluster().keyspaces().areOnDisk()) {
+      throw CommandException.own(
+          "this cluster is in memory, and can't save parameters or users. Give the nodes data"
+              + " directories (--data), or use their configuration and a user file"
+              + " (memdi.access.file)");
+    }
+    return Plan.now(Reply.OK);
   }
 
   /** Some values depend on the client's keyspace, or have another form than in the settings. */
