@@ -44,7 +44,7 @@ class LargeMessagesIT {
           .withJvmOptions("-Xmx" + (200 + 55 * VALUE_MB) + "m", "-XX:-UseSerialGC", "-XX:+UseG1GC")
           .with(
               "memdi.keyspaces",
-              "[{name=default},{name=cache,durability=memory,shards=1},{name=one,mode=leaderless}]")
+              "[{name=default},{name=cache,durability=memory,shards=1},{name=one,mode=leaderless,durability=memory}]")
           .with("memdi.requests.timeout", "60s")
           .with("memdi.placement.balance", "off") // its planned moves would count as elections
           .with("memdi.raft.suspect-after.min", "8s")
