@@ -49,6 +49,12 @@ public interface Access {
   /** Completes when the node no longer {@link #isWaiting}, or after a request's timeout. */
   CompletionStage<Void> afterWaiting();
 
+  /**
+   * Completes with true when the sign-ins against cached users have been checked again, or with
+   * false after a request's timeout.
+   */
+  CompletionStage<Boolean> afterRecheck();
+
   /** Calls {@code listener} after each change of the users, on any thread. */
   void listen(Runnable listener);
 

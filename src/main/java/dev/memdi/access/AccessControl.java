@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -383,19 +384,29 @@ public final class AccessControl implements Access, AutoCloseable {
 
   @Override
   public CompletionStage<Void> afterWaiting() {
-    CompletableFuture<Void> over = new CompletableFuture<>();
-    poll(over, cluster.patience().toMillis() / POLL_MILLIS);
+    return pollWhile(this::isWaiting).thenAccept(_ -> {});
+  }
+
+  @Override
+  public CompletionStage<Boolean> afterRecheck() {
+    return pollWhile(users::isProvisional);
+  }
+
+  /** False if the time is up. A listener for each request would stay as long as the node waits. */
+  private CompletionStage<Boolean> pollWhile(BooleanSupplier waits) {
+    CompletableFuture<Boolean> over = new CompletableFuture<>();
+    poll(waits, over, cluster.patience().toMillis() / POLL_MILLIS);
     return over;
   }
 
-  /** A listener for each request would stay for as long as the node waits. */
-  private void poll(CompletableFuture<Void> over, long left) {
-    if (isWaiting() && left > 0) {
+  private static void poll(BooleanSupplier waits, CompletableFuture<Boolean> over, long left) {
+    boolean isOver = !waits.getAsBoolean();
+    if (!isOver && left > 0) {
       CompletableFuture.delayedExecutor(
               POLL_MILLIS, TimeUnit.MILLISECONDS, Thread::startVirtualThread)
-          .execute(() -> poll(over, left - 1));
+          .execute(() -> poll(waits, over, left - 1));
     } else {
-      over.complete(null);
+      over.complete(isOver);
     }
   }
 

@@ -54,6 +54,11 @@ final class JoinedUsers {
     return current;
   }
 
+  /** Whether the users are those of a cached catalog, which may be outdated. */
+  boolean isProvisional() {
+    return !isWaiting && firstOfCatalog.isEmpty();
+  }
+
   boolean isWaiting() {
     return isWaiting;
   }

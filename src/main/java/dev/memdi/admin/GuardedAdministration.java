@@ -38,12 +38,18 @@ public final class GuardedAdministration implements ClusterAdministration {
   private final Supplier<Keyspaces> keyspaces;
   private final Caller caller;
   private final AuditLog audit;
+  private final Supplier<CompletionStage<Boolean>> recheck;
 
+  /**
+   * @param recheck see {@link dev.memdi.access.Access#afterRecheck}
+   */
   public GuardedAdministration(
       ClusterAdministration administration,
       Supplier<Keyspaces> keyspaces,
       Caller caller,
-      AuditLog audit) {
+      AuditLog audit,
+      Supplier<CompletionStage<Boolean>> recheck) {
+    this.recheck = recheck;
     this.administration = administration;
     this.keyspaces = keyspaces;
     this.caller = caller;
@@ -76,8 +82,23 @@ public final class GuardedAdministration implements ClusterAdministration {
     return work.get();
   }
 
+  /**
+   * A change of users waits until the caller's sign-in is final. Otherwise a withdrawn password
+   * could add a lasting user, and a new password would end the connection that sets it.
+   */
   @Override
   public CompletionStage<Verdict> execute(AdminCommand command) {
+    if (permissionFor(command) != Verb.MANAGE) {
+      return executeNow(command);
+    }
+    Verdict early = new Verdict.Impossible(User.NOT_KNOWN_YET.message());
+    return recheck
+        .get()
+        .thenCompose(
+            isFinal -> isFinal ? executeNow(command) : CompletableFuture.completedFuture(early));
+  }
+
+  private CompletionStage<Verdict> executeNow(AdminCommand command) {
     Caller operator = caller.asOfNow();
     return guarded(
         permissionFor(command),
@@ -148,7 +169,8 @@ public final class GuardedAdministration implements ClusterAdministration {
 
   @Override
   public ClusterAdministration within(Duration timeout) {
-    return new GuardedAdministration(administration.within(timeout), keyspaces, caller, audit);
+    return new GuardedAdministration(
+        administration.within(timeout), keyspaces, caller, audit, recheck);
   }
 
   @Override

@@ -29,6 +29,11 @@ interface StubAccess extends Access {
   }
 
   @Override
+  default CompletionStage<Boolean> afterRecheck() {
+    return CompletableFuture.completedFuture(true);
+  }
+
+  @Override
   default void listen(Runnable listener) {}
 
   @Override

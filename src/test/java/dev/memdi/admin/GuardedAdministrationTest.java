@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
+import dev.memdi.access.FixedAccess;
 import dev.memdi.access.Grant;
 import dev.memdi.access.Grants;
 import dev.memdi.access.Origin;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -50,7 +52,8 @@ class GuardedAdministrationTest {
             public List<Entry> denials() {
               return List.of();
             }
-          });
+          },
+          () -> CompletableFuture.completedFuture(true));
 
   /** Knows no node {@code b}. */
   private final class Recording extends StandInAdministration {
@@ -230,5 +233,25 @@ class GuardedAdministrationTest {
 
     assertThat(recorded).containsExactly("drain-node held UNKNOWN");
     assertThat(operations).isEmpty();
+  }
+
+  @Test
+  void userThatProvesToBeWithdrawnChangesNoUsers() {
+    var user = new AtomicReference<>(User.ANYBODY);
+    var recheck = new CompletableFuture<Boolean>();
+    var starting =
+        new GuardedAdministration(
+            new Recording(),
+            Reports.TWO_KEYSPACES::keyspaces,
+            new Caller(new Origin("http", "192.0.2.1"), user::get),
+            FixedAccess.NO_AUDIT,
+            () -> recheck);
+    var change = starting.execute(new AdminCommand.RemoveUser("ada")).toCompletableFuture();
+    assertThat(change).isNotDone();
+
+    user.set(User.NOBODY);
+    recheck.complete(true);
+
+    assertThat(change.exceptionNow()).isInstanceOf(GuardedAdministration.DeniedException.class);
   }
 }

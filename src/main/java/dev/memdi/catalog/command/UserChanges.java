@@ -16,7 +16,6 @@ import dev.memdi.config.UserFeed;
 import dev.memdi.routing.Administration.Verdict;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -41,12 +40,7 @@ record UserChanges(
   private static final String ADVICE = "look at the users before you try again";
 
   CompletionStage<Verdict> change(ChangeUser command) {
-    // or the change would end the connections that were rightly opened before it, also its own
-    UserFeed feed = live.users();
-    return client
-        .deadline()
-        .poll(() -> CompletableFuture.completedFuture(feed.isCurrent() || feed.users().isEmpty()))
-        .thenCompose(_ -> attempt(catalog -> change(command, catalog)));
+    return attempt(catalog -> change(command, catalog));
   }
 
   /** Whether a restart would forget a new password, or what keeps anonymous clients out. */

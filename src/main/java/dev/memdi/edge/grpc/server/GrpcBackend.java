@@ -32,7 +32,8 @@ public record GrpcBackend(
     return new Guarded(
         caller,
         routers.with(router -> new GuardedRouter(router, caller, access.audit(), settings::limits)),
-        new GuardedAdministration(administration, routers::keyspaces, caller, access.audit()));
+        new GuardedAdministration(
+            administration, routers::keyspaces, caller, access.audit(), access::afterRecheck));
   }
 
   /**

@@ -52,8 +52,9 @@ public record UnguardedServices(
     return new GuardedServices(
         caller,
         routers.with(router -> new GuardedRouter(router, caller, access.audit(), settings::limits)),
-        administration.map(
-            it -> new GuardedAdministration(it, routers::keyspaces, caller, access.audit())),
+        administration.map(it ->
+            new GuardedAdministration(
+                it, routers::keyspaces, caller, access.audit(), access::afterRecheck)),
         access.audit());
   }
 }

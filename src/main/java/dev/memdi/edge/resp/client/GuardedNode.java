@@ -125,7 +125,8 @@ public final class GuardedNode {
             node.administration(),
             node.routers()::keyspaces,
             new Caller(caller.origin(), () -> ofCommands(caller.user())),
-            audit);
+            audit,
+            node.access()::afterRecheck);
     this.last = Permissions.of(caller.user());
   }
 
