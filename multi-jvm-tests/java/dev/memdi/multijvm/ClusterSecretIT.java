@@ -147,7 +147,7 @@ class ClusterSecretIT {
   private void assertWaits(Node node, String why) throws Exception {
     node.start();
     Await.until("the reason", () -> Await.unless(node.said().contains(why), node.said()));
-    assertThat(node.isReady()).isFalse();
+    assertThat(node.said()).doesNotContain("joined the cluster");
     assertThat(cluster.nodes().getFirst().cluster().toString()).doesNotContain(node.name());
     node.kill();
     cluster.forget(node);

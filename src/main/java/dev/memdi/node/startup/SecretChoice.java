@@ -66,7 +66,9 @@ record SecretChoice(Settings settings, Map<String, String> environment) {
               + GIVE_SECRET
               + ". To trust the network instead, set memdi.cluster.authentication = off on all");
     }
-    if (path(settings.access().file()).filter(Files::exists).isPresent()) {
+    if (path(settings.access().file())
+        .filter(users -> Files.exists(users) || settings.access().createAdmin())
+        .isPresent()) {
       return Optional.of(
           ownPlaces()
               .filter(SecretChoice::canCreate)

@@ -64,6 +64,14 @@ class SecretChoiceTest {
   }
 
   @Test
+  void checkExpectsASecretOfANodeThatWillCreateItsUsers() {
+    given.put("memdi.access.file", directory.resolve("data/access/users.conf").toString());
+    given.put("memdi.access.create-admin", true);
+    assertThat(choose(false)).isPresent();
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
   void secretOfTheAdminGivesAllNodesOneSecretAndIsNotStored() throws IOException {
     Path file = withUsers();
     environment.put(InitialAccess.SECRET, SECRET);
