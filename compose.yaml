@@ -25,7 +25,7 @@ x-environment: &environment
   MEMDI_SENTINEL: "on"
   # All nodes have the same users, and prove to each other the secret in /access/cluster-secret.
   MEMDI_USERS_FILE: /access/users.conf
-  # If 0.6.0 has used the volumes, remove the # below, and run: docker compose stop && docker compose up --wait
+  # If 0.6.0 has used the volumes, run docker compose stop, and remove the # below before the next start.
   #MEMDI_CLUSTER_AUTHENTICATION: "on"
   # Each of the three may take a quarter of the machine's memory for its heap. Where a container has the
   # machine to itself, it takes 70 %.
