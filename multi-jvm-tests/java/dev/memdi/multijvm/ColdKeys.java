@@ -29,7 +29,7 @@ record ColdKeys(String prefix, int count) {
               .mapToObj(i -> "{\"key\":\"%s\",\"value\":\"%s\"}".formatted(keys.key(i), value(i)))
               .collect(joining(",", "{\"sets\":[", "]}"));
       HttpResponse<String> answer =
-          node.send("POST", "/mset?timeout=25s", BodyPublishers.ofString(body));
+          node.send("POST", "/mset?atomic=false&timeout=25s", BodyPublishers.ofString(body));
       assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
     }
     return keys;

@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests for many keys see and change eight shards with spread leaders at one moment. */
@@ -148,6 +151,22 @@ class OneMomentTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"+mset, 200", "+set, 403"})
+  void msetNeedsItsOwnCommand(String rule, int status) throws Exception {
+    try (RawRespClient client = nodes.raw(0)) {
+      String user = "user" + status;
+      assertThat(client.call("ACL", "SETUSER", user, "on", ">secret", "~*", rule)).isEqualTo("+OK");
+      Await.value("the user", () -> client.call("AUTH", user, "secret"), "+OK"::equals);
+      String login =
+          Base64.getEncoder().encodeToString((user + ":secret").getBytes(StandardCharsets.UTF_8));
+      HttpRequest request =
+          request(0, "/mset", sets(1)).header("Authorization", "Basic " + login).build();
+      assertThat(http.send(request, HttpResponse.BodyHandlers.ofString()).statusCode())
+          .isEqualTo(status);
+    }
+  }
+
   @Test
   void bulkLoadSetsAllKeys() throws Exception {
     assertThat(post(0, "/mset?atomic=false", sets(7)).statusCode()).isEqualTo(200);
@@ -198,10 +217,11 @@ class OneMomentTest {
 
   private static HttpResponse<String> post(int node, String path, String body)
       throws IOException, InterruptedException {
-    return http.send(
-        HttpRequest.newBuilder(nodes.cluster().httpUri(node).resolve(path))
-            .POST(HttpRequest.BodyPublishers.ofString(body))
-            .build(),
-        HttpResponse.BodyHandlers.ofString());
+    return http.send(request(node, path, body).build(), HttpResponse.BodyHandlers.ofString());
+  }
+
+  private static HttpRequest.Builder request(int node, String path, String body) {
+    return HttpRequest.newBuilder(nodes.cluster().httpUri(node).resolve(path))
+        .POST(HttpRequest.BodyPublishers.ofString(body));
   }
 }

@@ -2,6 +2,7 @@ package dev.memdi.edge.http.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.Operation;
 import dev.memdi.edge.http.HttpEdgeFixture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,7 +14,7 @@ class BatchRoutesTest extends HttpEdgeFixture {
   void manyAreSetAndGotInTheirOrder() {
     Answer set =
         post(
-            "/mset?ack=leader",
+            "/mset?ack=leader&atomic=false",
             "{\"sets\":[{\"key\":\"b\",\"value\":\"2\",\"ttl\":\"1m\"},"
                 + "{\"keyBase64\":\"/w==\",\"valueBase64\":\"gA==\"}]}");
     set.isJson(
@@ -29,6 +30,19 @@ class BatchRoutesTest extends HttpEdgeFixture {
             + "{\"key\":\"none\",\"found\":false},"
             + "{\"key\":\"b\",\"found\":true,\"value\":\"2\",\"revision\":1,\"ttlMillis\":60000}]}");
     assertThat(got.header("Memdi-Staleness-Millis")).isEqualTo("7");
+  }
+
+  @Test
+  void msetIsABatchUnlessItIsABulkLoad() {
+    String sets =
+        "{\"sets\":[{\"key\":\"{a}1\",\"value\":\"1\"},{\"key\":\"{a}2\",\"value\":\"2\"}]}";
+    String results =
+        "{\"results\":[{\"key\":\"{a}1\",\"revision\":1,\"created\":true},"
+            + "{\"key\":\"{a}2\",\"revision\":1,\"created\":true}]}";
+    post("/mset", sets).isJson(200, results);
+    assertThat(router.requests.getLast().operation()).isInstanceOf(Operation.Batch.class);
+    post("/mset?atomic=false", sets).is(200);
+    assertThat(router.requests.getLast().operation()).isInstanceOf(Operation.SetMany.class);
   }
 
   @Test
