@@ -1,5 +1,7 @@
 package dev.memdi.sim;
 
+import java.util.List;
+import dev.memdi.command.PopReceipt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
@@ -83,6 +85,20 @@ class QuotaSimulationTest {
       run.world.network().heal();
 
       assertThat(run.result(outcome)).isInstanceOf(Result.Written.class);
+    }
+  }
+
+  @Test
+  void rateNeitherCountsNorRefusesReceiptsOfPops() {
+    try (QuietRun run = new QuietRun(SCENARIO)) {
+      var quotas = new NodeGuardian.QuotasChanged(Map.of("default", new Quota(0, 0, 1)));
+      run.cluster.lives().forEach(life -> life.guardian().tell(quotas));
+      run.world.run(Duration.ofSeconds(2));
+      Operation receipt = new PopReceipt(List.of(1L), List.of()).operation();
+
+      for (Operation write : List.of(receipt, receipt, receipt, SET, receipt, receipt)) {
+        assertThat(run.result(run.ask(run.leader, write))).isNotInstanceOf(Result.Failed.class);
+      }
     }
   }
 
