@@ -22,7 +22,7 @@ import redis.clients.jedis.exceptions.JedisException;
 class PoppedJobsIT {
   @RegisterExtension
   static final RealCluster CLUSTER =
-      RealCluster.direct(1).preparing(Node::serveResp).on(new PlainDisks());
+      RealCluster.direct(1).outwaitingStalls().preparing(Node::serveResp).on(new PlainDisks());
 
   private static final int JOBS = 5000;
 

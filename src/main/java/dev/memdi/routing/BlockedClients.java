@@ -201,7 +201,8 @@ public final class BlockedClients {
   private void reported(List<Popped> pops, Delivery delivery) {
     switch (delivery) {
       case SENT -> pops.forEach(popped -> tickets.sent(popped.ticket()));
-      case RECEIVED -> tickets.received(pops);
+      case RECEIVED -> tickets.received(pops, false);
+      case RECEIVED_BY_BUSY_CLIENT -> tickets.received(pops, true);
       case FAILED -> returns.add(pops);
     }
   }

@@ -37,7 +37,7 @@ final class PopTickets {
   /** A receipt of frequent pops waits for this many, but no longer than {@link #SHARE_NANOS}. */
   private static final int SHARED_BY = 16;
 
-  private static final long SHARE_NANOS = 200_000_000L;
+  private static final long SHARE_NANOS = 450_000_000L;
 
   private static final class Ticket {
     long dueAt; // when to confirm it if its reply was sent, and otherwise when to renew it
@@ -86,11 +86,11 @@ final class PopTickets {
   }
 
   /** Confirms the tickets of pops that clients have received, or that were returned. */
-  void received(List<Popped> pops) {
+  void received(List<Popped> pops, boolean mayWait) {
     for (Popped popped : pops) {
       Ticket ticket = open.get(popped.ticket());
       if (ticket != null) {
-        confirm(popped.ticket(), ticket);
+        confirm(popped.ticket(), ticket, mayWait);
       }
     }
     sendIfDue();
@@ -100,20 +100,20 @@ final class PopTickets {
   void confirmSent() {
     open.forEach((number, ticket) -> {
       if (ticket.sent) {
-        confirm(number, ticket);
+        confirm(number, ticket, false);
       }
     });
     sendReceipt();
   }
 
-  private void confirm(long number, Ticket ticket) {
+  private void confirm(long number, Ticket ticket, boolean mayWait) {
     if (!ticket.confirmed) {
       ticket.confirmed = true;
       long now = clock.nanos();
-      // The cap lets a busy queue that calms down be confirmed at once again within a second.
+      // The cap lets a busy queue that calms down be confirmed at once again soon.
       long level = Math.clamp(drainedAt - now, 0, BURST_NANOS + SHARE_NANOS) + PACE_NANOS;
       drainedAt = now + level;
-      if (level <= BURST_NANOS) {
+      if (level <= BURST_NANOS && !mayWait) {
         receiptAt = now;
       } else if (confirmed.isEmpty()) {
         receiptAt = now + SHARE_NANOS;
@@ -137,7 +137,7 @@ final class PopTickets {
         return;
       }
       if (ticket.sent) {
-        confirm(number, ticket);
+        confirm(number, ticket, false);
       } else if (!writing && renewed.size() < open.size()) { // bounded during an outage
         ticket.dueAt = now + RENEW_NANOS;
         renewed.add(number);

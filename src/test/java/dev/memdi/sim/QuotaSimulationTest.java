@@ -1,7 +1,5 @@
 package dev.memdi.sim;
 
-import java.util.List;
-import dev.memdi.command.PopReceipt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
@@ -12,11 +10,13 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Quota;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
+import dev.memdi.command.PopReceipt;
 import dev.memdi.node.NodeGuardian;
 import dev.memdi.sim.engine.Disturbance;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.store.Store;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

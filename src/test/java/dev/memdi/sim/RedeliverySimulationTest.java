@@ -351,6 +351,24 @@ class RedeliverySimulationTest {
   }
 
   @Test
+  void busyClientSharesReceiptsAlsoAtASlowPace() {
+    start(1, SCENARIO);
+    Cluster.Life node = leaderOf(0);
+    clients.call(gateway, "RPUSH stream" + " #job".repeat(50));
+    long before = cluster.committed(0);
+    for (int i = 0; i < 50; i++) {
+      report(node, popAt(node, "LPOP stream"), Delivery.RECEIVED_BY_BUSY_CLIENT);
+      world.run(Duration.ofMillis(60));
+    }
+    world.run(Duration.ofMillis(550));
+
+    assertThat(cluster.committed(0) - before).isBetween(51L, 60L);
+    node.machine().kill();
+    world.run(Duration.ofSeconds(9));
+    assertThat(list("stream")).isEmpty();
+  }
+
+  @Test
   void busyQueueConfirmsManyPopsAtOnce() {
     start(1, SCENARIO);
     Cluster.Life node = leaderOf(0);

@@ -51,6 +51,9 @@ final class PopReplies {
   /** Each check of the socket waits a millisecond longer than the one before, up to this. */
   private static final int MAX_PAUSE_MILLIS = 50;
 
+  /** A client that pops again within this time is busy, however slow its commits are. */
+  private static final long BUSY_NANOS = 50_000_000L;
+
   private final Client client;
   private final LiveSettings settings;
   private final ChannelHandlerContext context;
@@ -60,6 +63,8 @@ final class PopReplies {
   private boolean checked; // the socket, since that pop began
   private boolean probed;
   private boolean watching;
+  private long repliedAt = System.nanoTime() - BUSY_NANOS; // to the last pop with a ticket
+  private boolean busy;
   private int pauseMillis; // before the next check
   private boolean stalled; // the replies in sent, at the last check
 
@@ -80,6 +85,7 @@ final class PopReplies {
     }
     router = client.router();
     checked = false;
+    busy = System.nanoTime() - repliedAt < BUSY_NANOS;
     if (!router.hasLeaders()) {
       return plan;
     }
@@ -120,6 +126,7 @@ final class PopReplies {
   private void written(Taken taken) {
     if (unsent.remove(taken) && taken.popped.ticket() != Popped.NO_TICKET) {
       sent.add(taken);
+      repliedAt = System.nanoTime();
       pauseMillis = 0;
       watchSocket();
     }
@@ -159,8 +166,8 @@ final class PopReplies {
     stalled = transfer.stalled();
   }
 
-  private static void confirm(List<Taken> arrived) {
-    report(arrived, Delivery.RECEIVED);
+  private void confirm(List<Taken> arrived) {
+    report(arrived, busy ? Delivery.RECEIVED_BY_BUSY_CLIENT : Delivery.RECEIVED);
     arrived.clear();
   }
 
