@@ -118,6 +118,7 @@ class ClusterSecretIT {
         });
     cluster.forget(old);
     assertThat(answers).isEmpty();
+    assertThat(old.said()).doesNotContain("the ID of the cluster");
     try (Jedis admin = admin(member)) {
       assertThat(admin.aclUsers()).doesNotContain("guest");
     }

@@ -76,17 +76,25 @@ final class HandshakeSender {
     return due;
   }
 
-  /** A stranger of 0.6.0 would not stop, but learn the cluster's ID, and begin to serve. */
-  private boolean isOldStranger(String address) {
-    return peers
-            .at(address)
-            .filter(it -> it.handshake().users().equals(NodeUsers.UNKNOWN))
-            .isPresent()
-        && peers.trust(own).get(address) == Trust.STRANGER;
+  /**
+   * A stranger of 0.6.0 does not stop by itself, and sends requests to each node whose handshake it
+   * has. So a member of that release must send its handshake first, as it always does.
+   */
+  private boolean mayBeOldStranger(String address) {
+    if (!own.users().refusesStrangers() || !own.isConfirmed()) {
+      return false;
+    }
+    boolean isUnheard =
+        peers.members().stream()
+            .filter(node -> node.address().equals(address) && peers.of(node.id()).isEmpty())
+            .anyMatch(node -> node.level() <= OldestRelease.LEVEL);
+    return isUnheard
+        || (peers.at(address).filter(it -> it.handshake().users().equals(NodeUsers.UNKNOWN)).isPresent()
+            && peers.trust(own).get(address) == Trust.STRANGER);
   }
 
   private void send(String address, boolean asks) {
-    if (isOldStranger(address)) {
+    if (mayBeOldStranger(address)) {
       return;
     }
     long seen = peers.at(address).map(Handshake.Message::number).orElse(0L);

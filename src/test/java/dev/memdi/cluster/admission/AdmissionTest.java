@@ -228,6 +228,25 @@ class AdmissionTest {
   }
 
   @Test
+  void nodeOfTheLastReleaseGetsAHandshakeOnlyOnceItIsKnownToBeNoStranger() {
+    List<Node> three = clusterWith(FILE);
+    Node member = three.getFirst();
+    Node known = three.getLast().released(OldestRelease.LEVEL).with(NodeUsers.UNKNOWN).start();
+    Node stranger = new Node("x").released(OldestRelease.LEVEL).with(NodeUsers.UNKNOWN).start();
+    member.peers.viewChanged(view());
+    List<String> sent = new ArrayList<>();
+    var sender = new HandshakeSender(member.peers, member.admission.own(), (to, _) -> sent.add(to));
+
+    sender.ask(List.of(known.address, stranger.address));
+    assertThat(sent).isEmpty();
+    for (Node node : List.of(known, stranger)) {
+      member.hear(node.handshake());
+      sender.answer(node.address);
+    }
+    assertThat(sent).containsExactly(known.address);
+  }
+
+  @Test
   void secretDoesNotReplaceTheFileOfUsersEvenUnderAKnownName() {
     Node lost = clusterWith(FILE_AND_SECRET).getLast();
     lost.disk = Identity.NONE;
