@@ -9,11 +9,12 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import redis.clients.jedis.Jedis;
 
-/** A cluster in memory, and without a secret, gets a password while it runs. */
+/** A cluster without a secret gets a password while it runs. */
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LatePasswordIT {
-  @RegisterExtension final RealCluster cluster = RealCluster.direct(1).preparing(Node::serveResp);
+  @RegisterExtension
+  final RealCluster cluster = RealCluster.direct(1).on(new PlainDisks()).preparing(Node::serveResp);
 
   @Test
   void strangerStopsAndMemberRestarts() throws Exception {

@@ -89,7 +89,10 @@ final class HandshakeSender {
             .filter(node -> node.address().equals(address) && peers.of(node.id()).isEmpty())
             .anyMatch(node -> node.level() <= OldestRelease.LEVEL);
     return isUnheard
-        || (peers.at(address).filter(it -> it.handshake().users().equals(NodeUsers.UNKNOWN)).isPresent()
+        || (peers
+                .at(address)
+                .filter(it -> it.handshake().users().equals(NodeUsers.UNKNOWN))
+                .isPresent()
             && peers.trust(own).get(address) == Trust.STRANGER);
   }
 
