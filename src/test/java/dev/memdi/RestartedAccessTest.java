@@ -1,5 +1,6 @@
 package dev.memdi;
 
+import static java.net.http.HttpRequest.BodyPublishers.ofString;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,7 +15,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -97,7 +98,7 @@ class RestartedAccessTest {
   }
 
   @Test
-  void connectionsWithWithdrawnPasswordsEndWhenTheCatalogArrives() {
+  void connectionsWithWithdrawnPasswordsEndWhenTheCatalogArrives() throws Exception {
     List.of(0, 1, 2).forEach(node -> start(node, 3, ""));
     awaitReady();
     awaitCachedCatalog();
@@ -120,26 +121,42 @@ class RestartedAccessTest {
             connect(0, "AUTH app old", "SUBSCRIBE news"));
     List<RawRespClient> right =
         List.of(connect(0, "AUTH app kept"), connect(0, "AUTH default word"));
-    try (HttpClient web = HttpClient.newHttpClient()) {
-      CompletableFuture<?> watch = watch(web, "app:old");
+    HttpClient web = HttpClient.newHttpClient();
+    try {
+      String console = "/resp?heartbeat=true"; // so that no idle timeout ends it
+      HttpRequest metrics = withOldPassword("/metrics").build();
+      assertThat(web.send(metrics, BodyHandlers.discarding()).statusCode()).isEqualTo(200);
+      List<CompletableFuture<?>> streams =
+          List.of(
+              endOf(web, withOldPassword("/watch")),
+              endOf(web, withOldPassword(console).POST(ofString("SUBSCRIBE news\r\n"))),
+              endOf(web, withOldPassword(console).POST(ofString("BLPOP jobs 0\r\n"))));
       List.of(1, 2).forEach(node -> start(node, 3, ""));
       awaitReady();
 
       for (RawRespClient client : wrong) {
         Await.value("the end of a connection", client::read, "closed"::equals);
       }
-      Await.that("the watch ends", watch::isDone);
+      streams.forEach(stream -> Await.that("a stream ends", stream::isDone));
+      assertThat(web.send(metrics, BodyHandlers.discarding()).statusCode()).isEqualTo(401);
       assertThat(right).allSatisfy(client -> assertThat(client.call("GET", "k")).isEqualTo("v"));
+    } finally {
+      web.shutdownNow();
     }
   }
 
-  private CompletableFuture<?> watch(HttpClient web, String credentials) {
-    byte[] pair = credentials.getBytes(StandardCharsets.UTF_8);
-    return web.sendAsync(
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:%d/watch".formatted(http)))
-            .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(pair))
-            .build(),
-        HttpResponse.BodyHandlers.discarding());
+  private HttpRequest.Builder withOldPassword(String path) {
+    byte[] pair = "app:old".getBytes(StandardCharsets.UTF_8);
+    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + http + path))
+        .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(pair));
+  }
+
+  /** Returns when the node has accepted the request. */
+  private static CompletableFuture<?> endOf(HttpClient web, HttpRequest.Builder request)
+      throws Exception {
+    var response = web.send(request.build(), BodyHandlers.ofLines());
+    assertThat(response.statusCode()).isEqualTo(200);
+    return CompletableFuture.supplyAsync(response.body()::toList, Thread::startVirtualThread);
   }
 
   @Test

@@ -285,7 +285,7 @@ public final class AccessControl implements Access, AutoCloseable {
   @Override
   public Caller authenticateByDefault(Caller caller, Optional<Bytes> secret) {
     Optional<Supplier<User>> open = users.authenticateByDefault(caller.current());
-    if (open.isEmpty() || needsUser(caller.origin())) {
+    if (open.isEmpty() || needsUser(caller.origin()) || caller.origin().equals(Origin.EMBEDDED)) {
       return caller;
     }
     Optional<StoredSecret> hash = secret.map(Secrets::sha256).map(StoredSecret.Generated::new);

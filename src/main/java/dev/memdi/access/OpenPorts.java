@@ -12,8 +12,6 @@ import java.util.stream.Stream;
  * @param settings each address as its setting and its value
  */
 public record OpenPorts(List<String> settings) {
-  private static final Origin ANYWHERE = new Origin("", "0.0.0.0");
-
   public OpenPorts {
     settings = List.copyOf(settings);
   }
@@ -80,11 +78,11 @@ public record OpenPorts(List<String> settings) {
    * clients are meant to do nothing.
    */
   public List<String> warnings(Access access) {
-    if (access.expectsAuthentication() || !isAdmitted(new Origin("", ""), access)) {
+    if (access.expectsAuthentication() || !isAdmitted("127.0.0.1", access)) {
       return List.of();
     }
     String advice =
-        isAdmitted(ANYWHERE, access)
+        isAdmitted("unknown", access)
             ? ": other machines can connect, and there are no users, so nobody has to authenticate."
                 + " Create one with: memdi user add admin --role admin"
             : ": the user default has no password, so anonymous clients of other machines are"
@@ -92,7 +90,7 @@ public record OpenPorts(List<String> settings) {
     return settings.stream().map(setting -> setting + advice).toList();
   }
 
-  private static boolean isAdmitted(Origin origin, Access access) {
-    return !access.anonymous(origin).user().grants().list().isEmpty();
+  private static boolean isAdmitted(String address, Access access) {
+    return !access.anonymous(new Origin("", address)).user().grants().list().isEmpty();
   }
 }

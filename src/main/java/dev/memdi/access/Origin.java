@@ -1,8 +1,8 @@
 package dev.memdi.access;
 
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +13,12 @@ import org.jspecify.annotations.Nullable;
  * @param isScript whether it is a command within a script of that client
  */
 public record Origin(String protocol, String address, boolean isScript) {
+  /** The application that embeds this node. */
+  public static final Origin EMBEDDED = new Origin("java", "embedded");
+
+  /** As Java prints addresses: IPv6 in full, and a mapped one as IPv4. */
+  private static final Pattern LOOPBACK = Pattern.compile("127\\..*|(0:){7}1(%.*)?");
+
   public Origin(String protocol, String address) {
     this(protocol, address, false);
   }
@@ -26,13 +32,9 @@ public record Origin(String protocol, String address, boolean isScript) {
             : "unknown");
   }
 
-  /** Whether the client is on another machine. One within this process has no IP address. */
+  /** Whether the client may be on another machine, as one with an unknown address may. */
   boolean isRemote() {
-    try {
-      return !InetAddress.ofLiteral(address.replaceFirst("%.*", "")).isLoopbackAddress();
-    } catch (IllegalArgumentException e) {
-      return false;
-    }
+    return !LOOPBACK.matcher(address).matches() && !equals(EMBEDDED);
   }
 
   Origin ofScript() {

@@ -93,12 +93,13 @@ class HeaderAuthenticationTest {
   }
 
   @Test
-  void passwordThatIsReplacedDuringItsCheckAdmitsNoFurtherRequest() {
+  void passwordThatIsReplacedDuringItsCheckAdmitsNoRequest() {
     storeShop(QuickPasswords.stored("old"));
     String replacement = QuickPasswords.stored("new");
     duringCheck = () -> storeShop(replacement);
-    assertThat(userOf(basic("shop", "old")).name()).as("it began before").isEqualTo("shop");
 
+    assertRejected(basic("shop", "old"));
+    duringCheck = () -> {};
     assertRejected(basic("shop", "old"));
   }
 

@@ -9,6 +9,8 @@ import dev.memdi.config.UserFeed;
 import dev.memdi.edge.http.data.ManualClock;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -246,12 +248,48 @@ class JoinedUsersTest {
                 access.authenticateByDefault(access.anonymous(AFAR), Optional.empty())))
         .noneMatch(JoinedUsersTest::reads);
     assertThat(reads(access.anonymous(new Origin("resp", "fe80:0:0:0:0:0:0:1%nic")))).isFalse();
-    assertThat(reads(access.anonymous(HOME))).isTrue();
-    assertThat(reads(access.anonymous(new Origin("resp", "0:0:0:0:0:0:0:1")))).isTrue();
+    assertThat(reads(access.anonymous(Origin.of("resp", null)))).isFalse();
+    assertThat(List.of("127.0.0.2", "::1", "::1%1", "::ffff:127.0.0.1")).allMatch(this::readsFrom);
+    assertThat(List.of("1.127.0.1", "::10", "127::1", "::ffff:192.0.2.1"))
+        .noneMatch(this::readsFrom);
     assertThat(new OpenPorts(List.of("port")).warnings(access))
         .singleElement()
         .asString()
         .contains("other machines are denied");
+  }
+
+  private boolean readsFrom(String address) {
+    var socket = new InetSocketAddress(InetAddress.ofLiteral(address), 1);
+    return reads(access.anonymous(Origin.of("resp", socket)));
+  }
+
+  @Test
+  void applicationOfAnEmbeddedNodeKeepsAllPermissions() {
+    Caller application = new Caller(Origin.EMBEDDED, () -> User.ANYBODY);
+    cache("default", "on nopass");
+    Caller connection = access.authenticateByDefault(application, Optional.empty());
+    boolean readsAtFirst = reads(connection);
+
+    store("default", "on >word ~* +@all");
+
+    assertThat(List.of(readsAtFirst, reads(connection))).containsOnly(true);
+  }
+
+  @Test
+  void fileUserWithAPasswordOutlastsTheRecheck(@TempDir Path directory) throws IOException {
+    String user = "users.ada { roles = [reader], secrets = [\"%s\"] }";
+    Path file = directory.resolve("users.conf");
+    Bytes salt = Bytes.utf8("sixteen bytes ok");
+    Bytes hash = Secrets.pbkdf2(Bytes.utf8("word"), salt, 1000);
+    Files.writeString(file, user.formatted(new StoredSecret.Password(1000, salt, hash).text()));
+    access.close();
+    access = open(file.toString());
+    cache("shop", "on");
+    Caller ada = signIn("ada", "word").orElseThrow();
+
+    store("default", "off");
+
+    assertThat(reads(ada)).isTrue();
   }
 
   @Test

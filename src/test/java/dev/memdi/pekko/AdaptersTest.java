@@ -18,6 +18,7 @@ import dev.memdi.api.Key;
 import dev.memdi.client.ClientCluster;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.testing.Await;
+import dev.memdi.testing.LogLines;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
 import java.net.InetAddress;
@@ -297,6 +298,15 @@ class AdaptersTest {
         assertThat(events.read()).isPositive();
         assertThat(send(http, "GET", base + "/metrics")).containsPattern("http_watches\\S* 1.0");
       }
+    }
+  }
+
+  @Test
+  void routesNameTheSettingThatHidesTheCallersAddresses() {
+    var system = start(Applications.OWN_NODE + "pekko.http.server.remote-address-attribute = off");
+    try (LogLines log = new LogLines(MemdiRoutes.class.getName())) {
+      var _ = MemdiRoutes.of(system);
+      assertThat(log.lines()).anyMatch(line -> line.contains("remote-address-attribute = on"));
     }
   }
 

@@ -21,9 +21,6 @@ public final class MountedRoutes {
   /** The escaped character that Pekko's parser puts in place of bytes that are not UTF-8. */
   private static final String REPLACED = "%EF%BF%BD";
 
-  /** A caller whose address the server does not pass on may be on any machine. */
-  private static final Origin ANYWHERE = new Origin("http", "0.0.0.0");
-
   private final HttpDispatcher dispatcher;
   private final Function<Origin, HeaderAuthentication<GuardedServices>> callers;
 
@@ -54,7 +51,7 @@ public final class MountedRoutes {
             .getAttribute(AttributeKeys.remoteAddress)
             .flatMap(RemoteAddress::getAddress)
             .map(address -> new Origin("http", address.getHostAddress()))
-            .orElse(ANYWHERE);
+            .orElse(Origin.of("http", null));
     return dispatcher.answer(
         request.removeHeader(target.name()).addHeader(target), callers.apply(origin));
   }

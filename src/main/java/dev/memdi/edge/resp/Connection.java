@@ -99,7 +99,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     this(
         backend,
         channel ->
-            GuardedNode.anonymous(node, origin(channel.remoteAddress()), ClientTls.userOf(channel)),
+            GuardedNode.anonymous(
+                node, Origin.of("resp", channel.remoteAddress()), ClientTls.userOf(channel)),
         backend.settings().node().resp().keyspace(),
         0);
   }
@@ -231,14 +232,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
     return address instanceof InetSocketAddress inet
         ? inet.getAddress().getHostAddress() + ":" + inet.getPort()
         : String.valueOf(address);
-  }
-
-  private static Origin origin(Object address) {
-    return new Origin(
-        "resp",
-        address instanceof InetSocketAddress inet
-            ? inet.getAddress().getHostAddress()
-            : String.valueOf(address));
   }
 
   void closeIfUserRemoved() {

@@ -18,11 +18,13 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.local.LocalAddress;
 import io.netty.channel.local.LocalChannel;
 import io.netty.channel.local.LocalServerChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,8 +36,11 @@ final class LocalConnections implements RedisGateway.Server {
   private final EventLoopGroup thread = new LastingLoop();
   private final RespBackend backend;
   private final UnguardedNode node;
+  private final ChannelGroup served;
 
-  LocalConnections(RespBackend backend, UnguardedNode node) {
+  /** {@code served} gets the server's side of each connection. */
+  LocalConnections(RespBackend backend, UnguardedNode node, ChannelGroup served) {
+    this.served = served;
     this.backend = backend;
     this.node = node;
   }
@@ -51,13 +56,16 @@ final class LocalConnections implements RedisGateway.Server {
     Channel client = new LocalChannel();
     client.pipeline().addLast(new Reader(replies));
     var _ = thread.register(client);
+    Function<Channel, GuardedNode> accept =
+        channel -> {
+          served.add(channel);
+          return GuardedNode.authenticated(node, caller);
+        };
     ChannelFuture bound =
         new ServerBootstrap()
             .group(thread)
             .channel(LocalServerChannel.class)
-            .childHandler(
-                new Connection(
-                    backend, _ -> GuardedNode.authenticated(node, caller), keyspace, database))
+            .childHandler(new Connection(backend, accept, keyspace, database))
             .bind(LocalAddress.ANY);
     ChannelPromise connected = client.newPromise();
     connected.addListener(ChannelFutureListener.CLOSE_ON_FAILURE);

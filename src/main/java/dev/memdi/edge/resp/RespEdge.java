@@ -96,7 +96,10 @@ public final class RespEdge {
 
   /** Starts to accept connections without a socket, until the actor system has stopped. */
   public RedisGateway.Server acceptLocally(ActorSystem<?> system) {
-    LocalConnections local = new LocalConnections(backend, node);
+    ChannelGroup served = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    Consumer<Channel> check = channel -> withHandler(channel, Connection::closeIfUserRemoved);
+    backend.access().listen(new ConnectionSweep(served, check));
+    LocalConnections local = new LocalConnections(backend, node, served);
     var _ = system.getWhenTerminated().thenRun(local::stop);
     return local;
   }

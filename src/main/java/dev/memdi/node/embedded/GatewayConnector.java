@@ -27,8 +27,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 public record GatewayConnector(RedisGateway gateway, String keyspace)
     implements RedisConnections.Connector {
   /** The application has all permissions at its own node, as it has for keys. */
-  private static final Caller APPLICATION =
-      new Caller(new Origin("java", "embedded"), () -> User.ANYBODY);
+  private static final Caller APPLICATION = new Caller(Origin.EMBEDDED, () -> User.ANYBODY);
 
   /** Returns the connections of a node, which end with its actor system. */
   public static RedisConnections connections(ActorSystem<?> system, Settings settings) {

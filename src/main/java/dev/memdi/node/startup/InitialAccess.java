@@ -63,6 +63,9 @@ public final class InitialAccess {
       Map<String, String> environment,
       Consumer<String> warnings) {
     if (!settings.access().createAdmin()) {
+      if (settings.access().file().isEmpty() && secret(environment).isPresent()) {
+        warnings.accept(SECRET + " has no effect without " + FILE + " and create-admin = on");
+      }
       return Optional.of(config);
     }
     Path users = Path.of(settings.access().file());

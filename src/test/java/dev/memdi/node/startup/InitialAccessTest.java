@@ -176,6 +176,18 @@ class InitialAccessTest {
   }
 
   @Test
+  void secretWithoutAUserFileIsNamedInAWarning() {
+    Config config = config("memdi.access { file = \"\", create-admin = off }");
+    List<String> warnings = new ArrayList<>();
+
+    InitialAccess.preview(config, Settings.from(config), Map.of(), warnings::add);
+    InitialAccess.preview(
+        config, Settings.from(config), Map.of("MEMDI_ADMIN_SECRET", "word"), warnings::add);
+
+    assertThat(warnings).singleElement().asString().startsWith("MEMDI_ADMIN_SECRET has no effect");
+  }
+
+  @Test
   void nodesThatShareADirectoryFindTheSameSecret() throws Exception {
     Path shared = directory.resolve("shared").resolve("users.conf");
     Thread[] nodes = new Thread[8];

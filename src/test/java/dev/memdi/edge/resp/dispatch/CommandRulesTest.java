@@ -251,8 +251,17 @@ class CommandRulesTest {
         .containsExactly("function|delete", "function|flush", "function|load", "function|restore");
 
     admin.call("SET", "order", "1");
+    for (String request : List.of("FLUSHALL", "FLUSHDB", "SWAPDB 0 1")) {
+      try (RawRespClient client = connect()) {
+        assertThat(call(client, inScript(List.of(request.split(" ")))))
+            .matches(DENIAL + "|.*'swapdb', which memdi does not run in scripts.*");
+      }
+      assertThat(reply("MULTI", request, "EXEC")).startsWith("-EXECABORT");
+    }
     try (RawRespClient client = connect()) {
-      assertThat(call(client, inScript(List.of("FLUSHALL")))).matches(DENIAL);
+      client.call("MULTI");
+      call(client, inScript(List.of("FLUSHALL")));
+      assertThat(client.call("EXEC")).matches(DENIAL);
     }
     assertThat(reply("CONFIG SET maxmemory-policy allkeys-random maxmemory 1kb")).matches(DENIAL);
     assertThat(reply("GET order")).isEqualTo("1");
