@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.node.startup.NodeConfig;
 import java.util.Map;
 import org.apache.pekko.cluster.ConfigValidation;
 import org.apache.pekko.cluster.Invalid;
@@ -69,6 +70,26 @@ class KeyspacesCheckTest {
     assertThat(names.check(keyless, named("shop"))).isInstanceOf(Invalid.class);
     assertThat(names.check(keyless, joins(named("shop")))).isInstanceOf(Invalid.class);
     assertThat(names.check(named("shop"), joins(named("")))).isInstanceOf(Invalid.class);
+  }
+
+  @Test
+  void copiesCannotBeAddedOrRemovedWhileOtherNodesRun() {
+    CopiesCheck check = new CopiesCheck();
+    Config some = leaderless(", copies = 3");
+    Config all = leaderless("");
+
+    assertThat(check.check(all, joins(some))).isInstanceOf(Invalid.class);
+    assertThat(check.check(some, joins(all))).isInstanceOf(Invalid.class);
+    assertThat(check.check(leaderless(", copies = 2"), joins(some))).isEqualTo(Valid.getInstance());
+    assertThat(check.check(ConfigFactory.empty(), joins(some))).isEqualTo(Valid.getInstance());
+    assertThat(check.advice("-a,-carts", "-a,+carts")).contains("carts", "stop all nodes");
+  }
+
+  private static Config leaderless(String more) {
+    return NodeConfig.of(
+        ConfigFactory.parseString(
+            "memdi.keyspaces = [{ name = default }, { name = carts, mode = leaderless%s }]"
+                .formatted(more)));
   }
 
   private static Config named(String name) {

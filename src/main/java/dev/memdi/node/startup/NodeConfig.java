@@ -10,8 +10,10 @@ import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import dev.memdi.api.ClientSession;
 import dev.memdi.api.KeyspaceLayout;
+import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.cluster.ClusterNameCheck;
+import dev.memdi.cluster.CopiesCheck;
 import dev.memdi.cluster.KeyspacesCheck;
 import dev.memdi.cluster.KeyspacesRole;
 import dev.memdi.cluster.NodeRole;
@@ -89,7 +91,12 @@ public final class NodeConfig {
       port.encode(settings).ifPresent(roles::add);
     }
     roles.add(SharedSettingsRole.encode(settings.cluster()));
+    List<String> copies =
+        settings.cluster().leaderless().stream()
+            .map(it -> (it.copies() == LeaderlessKeyspace.EVERYWHERE ? "-" : "+") + it.name())
+            .toList();
     return whole
+        .withValue(CopiesCheck.KEY, fromAnyRef(String.join(",", copies)))
         .withValue("pekko.cluster.roles", ConfigValueFactory.fromIterable(roles))
         .withValue(ClusterNameCheck.KEY, fromAnyRef(settings.cluster().discovery().clusterName()))
         .withValue(KeyspacesCheck.KEY, fromAnyRef(keyspaces.toString()));
