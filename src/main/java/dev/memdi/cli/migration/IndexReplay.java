@@ -53,6 +53,9 @@ final class IndexReplay {
     } catch (RedisConnection.ErrorReply e) {
       if (!e.isRefusal()) {
         throw e;
+      } else if (redis.callIfAllowed("INFO", "modules").stream()
+          .anyMatch(info -> info.utf8().matches("(?s).*\nsearch_number_of_indexes:[1-9].*"))) {
+        target.skip("the search indexes, since FT._LIST is refused: " + e.getMessage());
       } else if (!String.valueOf(e.getMessage()).contains("unknown command")) {
         progress.print("memdi: warning: search indexes are not copied: " + e.getMessage());
       }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Step;
+import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.client.RespReader;
 import dev.memdi.rdb.Piece;
 import dev.memdi.rdb.PieceCommands;
@@ -13,6 +14,11 @@ import dev.memdi.rdb.RdbKey;
 import dev.memdi.search.IndexDefinition;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Iterator;
@@ -169,5 +175,27 @@ class IndexReplayTest implements ImportTarget {
 
   private static List<Bytes> words(String text) {
     return Stream.of(text.split("\\s+")).map(Bytes::utf8).toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0", "2, 1"})
+  void refusedListStopsTheImportIfTheServerHasIndexes(int indexes, int skips) throws IOException {
+    String info = "# search_indexes\r\nsearch_number_of_indexes:" + indexes + "\r\n";
+    String replies = "-NOPERM no\r\n$" + info.length() + "\r\n" + info + "\r\n";
+    try (var listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+      Thread.startVirtualThread(() -> {
+        try (Socket client = listener.accept()) {
+          client.getOutputStream().write(replies.getBytes(ISO_8859_1));
+          client.getInputStream().transferTo(OutputStream.nullOutputStream());
+        } catch (IOException _) {
+          // the test has ended
+        }
+      });
+      var progress = new ProgressPrinter(new PrintWriter(OutputStream.nullOutputStream(), false, ISO_8859_1));
+      var _ =
+          new RedisConnection.Server("127.0.0.1", listener.getLocalPort(), Optional.empty(), List.of())
+              .ask(redis -> new IndexReplay(this, KeyScope.ALL).copy(redis, progress));
+    }
+    assertThat(received).hasSize(skips).allMatch(it -> it.contains("FT._LIST is refused"));
   }
 }
