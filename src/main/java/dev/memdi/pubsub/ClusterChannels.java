@@ -6,6 +6,7 @@ import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.command.Subscribed;
 import dev.memdi.command.scan.Glob;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The channels of a node. Each node sends the others its number of subscribers for each name. So a
@@ -25,7 +27,7 @@ public final class ClusterChannels implements Channels, Peers.StatefulService {
       List.of(Subscribed.CHANNELS, Subscribed.SHARD_CHANNELS, Subscribed.PATTERNS);
   private static final int MESSAGE = 3;
   private static final int SHARD_MESSAGE = 4;
-  private static final int STATE_BEGINS = 5;
+  private static final int STATE_BEGINS = 5; // number 1: channels with its prefix lost messages
   private static final int STATE_ENDS = 6;
 
   /** The subscribers of one node. */
@@ -93,6 +95,7 @@ public final class ClusterChannels implements Channels, Peers.StatefulService {
   private final Counts here = new Counts();
   private final DistinctNames distinct = new DistinctNames();
   private final Map<NodeId, Counts> others = new ConcurrentSkipListMap<>();
+  private final Map<NodeId, Bytes> lost = new ConcurrentHashMap<>(); // the channels' common prefix
   private final Object delivery = new Object(); // gives the subscribers of this node one order
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
@@ -134,13 +137,18 @@ public final class ClusterChannels implements Channels, Peers.StatefulService {
       long there = node.getValue().receivers(sharded, channel);
       if (there > 0 || !node.getValue().isComplete) {
         int kind = sharded ? SHARD_MESSAGE : MESSAGE;
-        var _ =
-            peers.send(
-                node.getKey(), new PeerNote(PeerNote.Topic.CHANNELS, kind, 0, channel, message));
+        PeerNote note = new PeerNote(PeerNote.Topic.CHANNELS, kind, 0, channel, message);
+        // One step, so that the greeting which a full queue causes reports this loss.
+        lost.compute(node.getKey(), (to, old) -> peers.send(to, note) ? old : common(channel, old));
         count += counts(node.getKey()) ? there : 0;
       }
     }
     return count;
+  }
+
+  private static Bytes common(Bytes channel, @Nullable Bytes prefix) {
+    int length = prefix == null ? -1 : Arrays.mismatch(channel.array(), prefix.array());
+    return length < 0 ? channel : Bytes.copyOf(channel.array(), 0, length);
   }
 
   /** Passes a message to the subscribers at this node, and returns their number. */
@@ -225,7 +233,10 @@ public final class ClusterChannels implements Channels, Peers.StatefulService {
   @Override
   public synchronized void greet(NodeId node) {
     others.computeIfAbsent(node, _ -> new Counts());
-    peers.sendState(node, new PeerNote(PeerNote.Topic.CHANNELS, STATE_BEGINS, 0, Bytes.EMPTY));
+    Bytes prefix = lost.remove(node);
+    Bytes named = prefix == null ? Bytes.EMPTY : prefix;
+    peers.sendState(
+        node, new PeerNote(PeerNote.Topic.CHANNELS, STATE_BEGINS, prefix == null ? 0 : 1, named));
     for (Subscribed kind : KINDS) {
       here.of(kind).keySet().forEach(name -> peers.sendState(node, count(kind, name)));
     }
@@ -235,6 +246,7 @@ public final class ClusterChannels implements Channels, Peers.StatefulService {
   @Override
   public void forget(NodeId node) {
     others.remove(node);
+    lost.remove(node);
     distinct.clear();
   }
 
@@ -245,10 +257,10 @@ public final class ClusterChannels implements Channels, Peers.StatefulService {
         var _ = deliver(note.kind() == SHARD_MESSAGE, note.name(), note.body(), Origin.OTHER_NODE);
       }
       case STATE_BEGINS -> {
-        Counts earlier = others.put(from, new Counts());
+        others.put(from, new Counts());
         distinct.clear();
-        if (earlier != null && earlier.isComplete) { // a node greets again after it dropped notes
-          listeners.forEach(listener -> listener.missed(Bytes.EMPTY));
+        if (note.number() > 0) {
+          listeners.forEach(listener -> listener.missed(note.name()));
         }
       }
       case STATE_ENDS -> countsOf(from).isComplete = true;

@@ -13,6 +13,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Revision;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.resharding.Continuation;
@@ -149,8 +150,8 @@ public abstract class ForwardingRouter implements Router {
   }
 
   @Override
-  public void changedKeys(int shard, long from, Consumer<Changes> whenDone) {
-    delegate().changedKeys(shard, from, whenDone);
+  public void changedKeys(int shard, long from, ChangeDetail detail, Consumer<Changes> whenDone) {
+    delegate().changedKeys(shard, from, detail, whenDone);
   }
 
   @Override

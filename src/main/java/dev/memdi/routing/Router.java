@@ -15,6 +15,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.resharding.Continuation;
@@ -151,7 +152,7 @@ public interface Router {
    * so that a small change of a long string costs little. Their causes include the creation of
    * keys.
    */
-  void changedKeys(int shard, long from, Consumer<Changes> whenDone);
+  void changedKeys(int shard, long from, ChangeDetail detail, Consumer<Changes> whenDone);
 
   /**
    * Reads a key from each replica of its shard separately. Answers when {@code needed} replicas

@@ -8,8 +8,10 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Result;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.MessageCopies;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.config.Limits;
 import dev.memdi.memory.HeapGuard;
 import dev.memdi.memory.MemoryAccount;
@@ -96,6 +98,13 @@ final class SessionWindow {
     boolean changed = forwards != now;
     forwards = now;
     return changed;
+  }
+
+  /** What to ask the replicas for, so that all of them understand it. */
+  ChangeDetail readable(ChangeDetail wanted) {
+    return wanted == ChangeDetail.NOTIFICATIONS && !Feature.NOTIFICATION_POLLS.isIn(level)
+        ? ChangeDetail.KEYS_AND_CREATIONS
+        : wanted;
   }
 
   /** Whether this node knows the feature level and the limits of its cluster. */

@@ -332,8 +332,8 @@ public final class ShardRouter extends OneGenerationRouter {
   }
 
   @Override
-  public void changedKeys(int shard, long from, Consumer<Changes> whenDone) {
-    poll(shard, Bytes.EMPTY, from, ChangeDetail.KEYS_AND_CREATIONS, whenDone);
+  public void changedKeys(int shard, long from, ChangeDetail detail, Consumer<Changes> whenDone) {
+    poll(shard, Bytes.EMPTY, from, detail, whenDone);
   }
 
   @Override

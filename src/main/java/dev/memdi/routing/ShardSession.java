@@ -449,7 +449,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   private Behavior<?> changesQuery(Poll poll) {
     return ChangesQuery.create(
         shard,
-        poll,
+        new Poll(poll.prefix, poll.from, core.window().readable(poll.detail), poll.whenDone),
         search.watchOrder().stream().map(refs::replica).toList(),
         search.leaderOfReplica().map(refs::replica),
         memory);

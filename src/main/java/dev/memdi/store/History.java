@@ -5,6 +5,7 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Revision;
+import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.store.history.ChangeRing;
 import dev.memdi.store.history.HistoryRecord;
 import dev.memdi.store.history.StringHistory;
@@ -13,6 +14,7 @@ import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.StringPieces;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +42,7 @@ final class History {
   static final int MAX_SKIPS = 256;
 
   private static final int MAX_STAMPS = 256;
+  private static final int KEY_HASHES = 8191;
 
   /** The capacity of a history that keeps all changes, and whose values nobody reads. */
   static final long UNWATCHED = Long.MAX_VALUE;
@@ -57,6 +60,10 @@ final class History {
   private long first;
   private long expired; // keys, also those whose changes were dropped
   private long lastRemoval; // no key was removed after this revision
+  private long @Nullable [] lastRemovals; // the same by the hash of a key, once somebody has asked
+  private long lastAdded;
+  private long flushFrom; // from here to flushTo, only a flush has changed keys
+  private long flushTo;
   private final TreeMap<Long, Long> skips = new TreeMap<>(); // the first and the last position
 
   /** For the stamps that have left expired keys in the table, the first revision with each. */
@@ -99,9 +106,19 @@ final class History {
     bytes += weight(added);
     expired += ofChange.contains(Cause.EXPIRED) ? 1 : 0;
     lastRemoval = change.isRemoval() ? change.revision() : lastRemoval;
+    lastAdded = change.revision();
+    if (lastRemovals != null && change.isRemoval()) {
+      lastRemovals[Math.floorMod(change.key().hashCode(), KEY_HASHES)] = lastRemoval;
+    }
     if (change.isInPieces() && capacity != UNWATCHED) {
       strings.changed(change.pieces(), change.revision(), capacity);
     }
+  }
+
+  /** All changes of this revision are those of a flush. Call it before they are added. */
+  void flushes(long revision) {
+    flushFrom = lastAdded > flushTo ? lastAdded + 1 : flushFrom;
+    flushTo = revision;
   }
 
   /** An entry was applied, after which the table's earliest deadline is {@code nextDeadline}. */
@@ -177,6 +194,8 @@ final class History {
     bytes = 0;
     first = newFirst;
     lastRemoval = newFirst - 1;
+    lastRemovals = null;
+    lastAdded = newFirst - 1;
     skips.clear();
   }
 
@@ -184,7 +203,7 @@ final class History {
    * The changes from revision {@code from} to the applied index {@code applied}, of keys with the
    * prefix. Returns at most {@code maxBytes} of them, unless the first revision alone is larger.
    *
-   * @param elements those of the table; null for changes without their values
+   * @param elements those of the table; null for changes without values, which then do not count
    */
   Changes read(
       int shard,
@@ -193,7 +212,7 @@ final class History {
       long applied,
       long maxBytes,
       @Nullable OrderedCells elements,
-      boolean creations) {
+      ChangeDetail detail) {
     watched = true;
     long start = elements == null ? firstKnown(from) : firstWithValues(prefix, firstKnown(from));
     long next = Math.max(start, applied + 1);
@@ -211,6 +230,7 @@ final class History {
       }
       StringPieces string = elements == null ? null : change.pieces();
       size += weight(change) + (string == null ? 0 : string.length());
+      size -= elements == null ? change.valueLength() : 0;
       if (size > maxBytes && wholeEvents > 0) {
         // The next piece starts after the last revision that is complete in this one.
         found = found.subList(0, wholeEvents);
@@ -220,7 +240,9 @@ final class History {
       last = change.revision();
       found.add(i);
     }
-    return new Changes(shard, start, next, start != from, events(found, elements, creations));
+    boolean isFlushed = from >= flushFrom && start <= flushTo + 1;
+    boolean gap = start != from && !(isFlushed && detail == ChangeDetail.NOTIFICATIONS);
+    return new Changes(shard, start, next, gap, events(found, elements));
   }
 
   /**
@@ -245,8 +267,7 @@ final class History {
     return from;
   }
 
-  private List<Changes.Event> events(
-      List<Integer> found, @Nullable OrderedCells elements, boolean creations) {
+  private List<Changes.Event> events(List<Integer> found, @Nullable OrderedCells elements) {
     if (found.isEmpty()) {
       return List.of();
     }
@@ -266,7 +287,7 @@ final class History {
         value =
             string == null ? ring.value(i) : Optional.of(rewind.value(string, change.revision()));
       }
-      List<Cause> causes = creations ? withCreations(change) : change.causes();
+      List<Cause> causes = elements == null ? withCreations(change) : change.causes();
       events.add(new Changes.Event(change.key(), new Revision(change.revision()), value, causes));
     }
     return events.reversed();
@@ -314,6 +335,15 @@ final class History {
   /** A key that is absent has been so since this revision. */
   long lastRemoval() {
     return lastRemoval;
+  }
+
+  /** Like {@link #lastRemoval()}, but the removal of another key seldom counts. */
+  long lastRemoval(Key key) {
+    if (lastRemovals == null) {
+      lastRemovals = new long[KEY_HASHES];
+      Arrays.fill(lastRemovals, lastRemoval);
+    }
+    return lastRemovals[Math.floorMod(key.bytes().hashCode(), KEY_HASHES)];
   }
 
   /** The first position from {@code from} on that is neither dropped nor skipped. */

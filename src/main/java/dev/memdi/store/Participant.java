@@ -43,6 +43,7 @@ final class Participant {
   private final UnconfirmedPops pops;
   private final ReshardingState resharding;
   private final WriteExecutor executor;
+  private final History history;
   private final WriteTransaction transaction;
   private ParticipantState state = ParticipantState.UNUSED;
   private Freeze freeze = Freeze.NONE;
@@ -55,7 +56,9 @@ final class Participant {
       Sessions sessions,
       UnconfirmedPops pops,
       ReshardingState resharding,
-      WriteExecutor executor) {
+      WriteExecutor executor,
+      History history) {
+    this.history = history;
     this.rules = rules;
     this.table = table;
     this.sessions = sessions;
@@ -255,6 +258,7 @@ final class Participant {
     ShardLock held = lock();
     if (effects.isPresent() && rules.appliesRelease(covers(held, id, effects.get()), room)) {
       if (!effects.get().flushed().isEmpty() && sweepPage(id, effects.get())) {
+        history.flushes(index);
         lockProgress++;
         return new CommitReply.Unfinished();
       }

@@ -102,7 +102,7 @@ public final class StateMachine implements WaitedKeys.Source {
     this.resharding =
         new ReshardingState(
             rules.resharding(), table, sessions, pops, history, executor.transaction());
-    this.participant = new Participant(rules, table, sessions, pops, resharding, executor);
+    this.participant = new Participant(rules, table, sessions, pops, resharding, executor, history);
   }
 
   void reportChangesTo(IndexFeed feed) {
@@ -447,7 +447,7 @@ public final class StateMachine implements WaitedKeys.Source {
     long now = Math.max(shardTime, stamp);
     for (Key key : read.keys()) {
       StoredValue stored = table.get(key);
-      old &= (stored == null ? history.lastRemoval() : stored.revision()) <= since;
+      old &= (stored == null ? history.lastRemoval(key) : stored.revision()) <= since;
       certain &=
           stored == null
               || !(stored.isDue(now) || stored.hasDueField(now))
@@ -485,7 +485,7 @@ public final class StateMachine implements WaitedKeys.Source {
         appliedIndex,
         maxBytes,
         detail == ChangeDetail.VALUES ? table.elements().cells() : null,
-        detail == ChangeDetail.KEYS_AND_CREATIONS);
+        detail);
   }
 
   /** See {@link StringWriter#usePieces}. */

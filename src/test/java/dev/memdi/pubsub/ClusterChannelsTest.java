@@ -41,7 +41,7 @@ class ClusterChannelsTest {
     final Map<Map.Entry<Subscribed, Bytes>, Long> subscribers = new HashMap<>();
     boolean isSubscribed;
     boolean isBehind;
-    int losses;
+    final List<Bytes> losses = new ArrayList<>();
 
     Node(Peers peers, boolean countsOthers) {
       this.peers = peers;
@@ -72,7 +72,7 @@ class ClusterChannelsTest {
 
     @Override
     public void missed(Bytes prefix) {
-      losses++;
+      losses.add(prefix);
     }
 
     @Override
@@ -124,7 +124,7 @@ class ClusterChannelsTest {
     network.settle();
     nodes.forEach(
         node -> assertThat(node.received).as("%s, seed %d", ORDER, seed).isEqualTo(node.expected));
-    assertThat(nodes).as("no false alarm, seed %d", seed).allMatch(node -> node.losses == 0);
+    assertThat(nodes).as("no false alarm, seed %d", seed).allMatch(node -> node.losses.isEmpty());
   }
 
   @Test
@@ -251,8 +251,26 @@ class ClusterChannelsTest {
     network.setCutOff("c", false);
     network.settle();
     assertThat(c.received.size()).isEqualTo(9);
-    assertThat(nodes).extracting(node -> node.losses).containsExactly(0, 0, 1);
+    assertThat(nodes).flatExtracting(node -> node.losses).containsExactly(NEWS);
+    assertThat(c.losses).containsExactly(NEWS);
     assertThat(c.channels.subscribers(Subscribed.CHANNELS, NEWS)).isEqualTo(2);
+  }
+
+  @Test
+  void droppedCountIsNoLossOfMessages() {
+    SimulatedPeers network = new SimulatedPeers(1);
+    List<Node> nodes = three(network, true);
+    nodes.getLast().subscribe(true);
+    network.settle();
+    network.setCutOff("c", true);
+    nodes.getFirst().channels.publish(false, NEWS, Bytes.wrap(new byte[9 << 20]));
+    network.run(3000);
+    nodes.getFirst().subscribe(true);
+
+    network.setCutOff("c", false);
+    network.settle();
+    assertThat(nodes.getLast().received.size()).isEqualTo(1);
+    assertThat(nodes.getLast().losses).isEmpty();
   }
 
   @Test

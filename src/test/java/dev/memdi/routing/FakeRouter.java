@@ -11,6 +11,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Revision;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.command.Popped;
@@ -57,7 +58,7 @@ public abstract class FakeRouter extends OneGenerationRouter {
   }
 
   @Override
-  public void changedKeys(int shard, long from, Consumer<Changes> whenDone) {
+  public void changedKeys(int shard, long from, ChangeDetail detail, Consumer<Changes> whenDone) {
     changes(shard, Bytes.EMPTY, from, whenDone);
   }
 

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Operation;
 import dev.memdi.api.codec.ChangeDetail;
+import dev.memdi.store.history.Causes;
+import dev.memdi.table.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -50,6 +52,34 @@ class HistoryTest {
     }
     assertThat(pieces).isEqualTo(10);
     assertThat(seen).isEqualTo(shard.changes("", 1));
+  }
+
+  @Test
+  void valuesThatAreNotSentTakeNoSpaceInAPiece() {
+    TestShard shard = new TestShard();
+    shard.apply(set("a", "x".repeat(500)));
+    shard.apply(set("b", "x".repeat(500)));
+    assertThat(shard.state.changes(bytes(""), 1, 150, ChangeDetail.NOTIFICATIONS).events())
+        .hasSize(2);
+  }
+
+  @Test
+  void flushHidesNoOtherLossAndIsAGapForCaches() {
+    History history = new History(0, 1, StoreRules.SOUND);
+    for (long revision = 1; revision <= 4; revision++) {
+      if (revision == 2 || revision == 3) {
+        history.flushes(revision);
+      }
+      history.add(StoredValue.removal(bytes("a"), revision), Causes.DELETE, false, false, revision);
+      history.trim();
+      assertThat(hasGap(history, 1, ChangeDetail.NOTIFICATIONS)).isTrue();
+      assertThat(hasGap(history, 2, ChangeDetail.NOTIFICATIONS)).isEqualTo(revision == 4);
+      assertThat(hasGap(history, 2, ChangeDetail.KEYS_AND_CREATIONS)).isEqualTo(revision >= 2);
+    }
+  }
+
+  private static boolean hasGap(History history, long from, ChangeDetail detail) {
+    return history.read(0, bytes(""), from, 4, 1000, null, detail).gap();
   }
 
   @Test

@@ -7,5 +7,8 @@ public enum ChangeDetail {
   VALUES,
 
   /** No values, but also {@link Cause#NEW}. */
-  KEYS_AND_CREATIONS
+  KEYS_AND_CREATIONS,
+
+  /** The same, but missing deletions of a flush are no gap, since Redis does not report them. */
+  NOTIFICATIONS
 }

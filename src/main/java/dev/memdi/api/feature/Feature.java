@@ -26,7 +26,9 @@ public enum Feature {
   /** {@code XPENDING} skips consumers without entries. */
   PENDING_OWNERS(11),
   /** Popped elements return with the deadline of their key. */
-  RETURN_DEADLINES(12);
+  RETURN_DEADLINES(12),
+  /** A replica can be polled for keyspace notifications, in which a flush causes no gap. */
+  NOTIFICATION_POLLS(12);
 
   private final int level;
 

@@ -12,6 +12,7 @@ enum FrameKind {
 
   /** Asks for changes without their values, and which of them have created their keys. */
   READ_CREATIONS("c3"),
+  READ_NOTIFICATIONS("c4"),
   AWAIT_KEYS("y1"),
   OPEN_SNAPSHOT("o1"),
   PULL_PAGE("g1"),

@@ -127,6 +127,7 @@ public final class WireSerializer extends SerializerWithStringManifest
           switch (read.detail()) {
             case VALUES -> FrameKind.READ_CHANGES;
             case KEYS_AND_CREATIONS -> FrameKind.READ_CREATIONS;
+            case NOTIFICATIONS -> FrameKind.READ_NOTIFICATIONS;
           };
       case ShardReplica.AwaitKeys _ -> FrameKind.AWAIT_KEYS;
       case ElectionCoordinator.Ask _ -> FrameKind.ASK;
@@ -191,6 +192,7 @@ public final class WireSerializer extends SerializerWithStringManifest
       case READ_LOCAL -> requests.readReadLocal(head);
       case READ_CHANGES -> requests.readReadChanges(head, ChangeDetail.VALUES);
       case READ_CREATIONS -> requests.readReadChanges(head, ChangeDetail.KEYS_AND_CREATIONS);
+      case READ_NOTIFICATIONS -> requests.readReadChanges(head, ChangeDetail.NOTIFICATIONS);
       case AWAIT_KEYS -> requests.readAwaitKeys(head);
       case OPEN_SNAPSHOT -> exports.readOpen(head);
       case PULL_PAGE -> exports.readPull(head);

@@ -21,6 +21,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.resharding.Continuation;
@@ -353,7 +354,7 @@ public final class GuardedRouter implements Router {
    * RequestChecks#refuseRead} first.
    */
   @Override
-  public void changedKeys(int shard, long from, Consumer<Changes> whenDone) {
+  public void changedKeys(int shard, long from, ChangeDetail detail, Consumer<Changes> whenDone) {
     changes(shard, Bytes.EMPTY, from, whenDone);
   }
 

@@ -1,5 +1,7 @@
 package dev.memdi.routing.watch;
 
+import static dev.memdi.api.codec.ChangeDetail.NOTIFICATIONS;
+
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Key;
@@ -39,8 +41,9 @@ public final class ChangePolls {
   }
 
   /** Polls with {@link Router#changedKeys}. */
-  public static ChangePolls withoutValues(Router router) {
-    return new ChangePolls(router, Router::changedKeys);
+  public static ChangePolls forNotifications(Router router) {
+    return new ChangePolls(
+        router, (view, shard, from, then) -> view.changedKeys(shard, from, NOTIFICATIONS, then));
   }
 
   /**

@@ -16,7 +16,8 @@ class FeatureTest {
     "PATH_PATTERNS, 11",
     "COMMAND_OPTIONS, 11",
     "PENDING_OWNERS, 11",
-    "RETURN_DEADLINES, 12"
+    "RETURN_DEADLINES, 12",
+    "NOTIFICATION_POLLS, 12"
   })
   void featuresKeepTheLevelsThatLogsHave(Feature feature, int level) {
     assertThat(feature.level()).isEqualTo(level);

@@ -191,9 +191,11 @@ class IndexReplayTest implements ImportTarget {
           // the test has ended
         }
       });
-      var progress = new ProgressPrinter(new PrintWriter(OutputStream.nullOutputStream(), false, ISO_8859_1));
+      var progress =
+          new ProgressPrinter(new PrintWriter(OutputStream.nullOutputStream(), false, ISO_8859_1));
       var _ =
-          new RedisConnection.Server("127.0.0.1", listener.getLocalPort(), Optional.empty(), List.of())
+          new RedisConnection.Server(
+                  "127.0.0.1", listener.getLocalPort(), Optional.empty(), List.of())
               .ask(redis -> new IndexReplay(this, KeyScope.ALL).copy(redis, progress));
     }
     assertThat(received).hasSize(skips).allMatch(it -> it.contains("FT._LIST is refused"));

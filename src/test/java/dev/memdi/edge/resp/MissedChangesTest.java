@@ -54,9 +54,11 @@ class MissedChangesTest {
       overflowHistory(other);
       assertThat(redeem(client)).isEqualTo("nil");
 
+      other.call("SET", "{t}unrelated", "1");
       client.call("WATCH", "{t}token");
+      assertThat(other.call("DEL", "{t}unrelated")).isEqualTo(":1");
       overflowHistory(other);
-      assertThat(redeem(client)).as("without a deletion").isEqualTo("[+OK]");
+      assertThat(redeem(client)).as("another key was deleted").isEqualTo("[+OK]");
     }
   }
 
@@ -79,6 +81,28 @@ class MissedChangesTest {
 
       assertThat(List.of(byChannel.read(), byPattern.read())).containsOnly("closed");
       assertThat(ofNews.call("PING")).contains("pong");
+      writer.call("CONFIG", "SET", "notify-keyspace-events", "");
+    }
+  }
+
+  @Test
+  void flushThatIsLargerThanTheHistoryDisconnectsNobody() {
+    try (RawRespClient writer = nodes.raw(0);
+        RawRespClient subscriber = nodes.raw(1)) {
+      writer.call("FLUSHALL");
+      List<String> words = new ArrayList<>(List.of("MSET"));
+      for (int i = 0; i < 2 * 4096 + 10; i++) { // two pages, and a rest
+        words.addAll(List.of("{t}" + i, ""));
+      }
+      assertThat(writer.call(words.toArray(String[]::new))).isEqualTo("+OK");
+      assertThat(subscriber.call("DBSIZE")).isEqualTo(":8202");
+      assertThat(subscriber.call("CONFIG", "SET", "notify-keyspace-events", "K$")).isEqualTo("+OK");
+      subscriber.call("SUBSCRIBE", "__keyspace@0__:{t}last");
+
+      assertThat(writer.call("FLUSHALL")).isEqualTo("+OK");
+      writer.call("SET", "{t}last", "1");
+
+      assertThat(subscriber.read()).endsWith("set]");
       writer.call("CONFIG", "SET", "notify-keyspace-events", "");
     }
   }

@@ -14,6 +14,7 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.clients.NpmPrograms;
 import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
@@ -120,7 +121,7 @@ class TrackingFaultsTest {
     }
 
     @Override
-    public void changedKeys(int shard, long from, Consumer<Changes> whenDone) {
+    public void changedKeys(int shard, long from, ChangeDetail detail, Consumer<Changes> whenDone) {
       changes(shard, Bytes.EMPTY, from, whenDone);
     }
 

@@ -226,6 +226,9 @@ final class WireSamples {
         "read-creations",
         new ShardReplica.ReadChanges(
             Bytes.utf8("p"), 50, ChangeDetail.KEYS_AND_CREATIONS, changesTo));
+    samples.put(
+        "read-notifications",
+        new ShardReplica.ReadChanges(Bytes.utf8("p"), 50, ChangeDetail.NOTIFICATIONS, changesTo));
   }
 
   private void answers() {

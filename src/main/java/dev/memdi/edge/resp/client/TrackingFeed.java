@@ -10,6 +10,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.api.resharding.Continuation;
 import dev.memdi.routing.Router;
 import java.time.Duration;
@@ -76,6 +77,7 @@ final class TrackingFeed {
     router.changedKeys(
         shard,
         from,
+        ChangeDetail.KEYS_AND_CREATIONS,
         page -> {
           boolean moves = page.gap() || page.next() > from;
           // a dropped keyspace answers at once, again and again

@@ -42,7 +42,7 @@ public final class KeyspaceEvents {
 
   public KeyspaceEvents(Router router, Subscriptions subscriptions) {
     this.router = router;
-    this.polls = ChangePolls.withoutValues(router);
+    this.polls = ChangePolls.forNotifications(router);
     this.subscriptions = subscriptions;
   }
 

@@ -6,6 +6,7 @@ import dev.memdi.api.Changes;
 import dev.memdi.api.Durability;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
+import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.routing.PlainRouter;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,8 @@ class KeyspaceWatchTest {
         }
 
         @Override
-        public void changedKeys(int shard, long from, Consumer<Changes> whenDone) {
+        public void changedKeys(
+            int shard, long from, ChangeDetail detail, Consumer<Changes> whenDone) {
           polls.add(whenDone);
         }
       };

@@ -81,7 +81,7 @@ public final class ClusterClients {
                 silent.isEmpty()
                     ? reply.apply(withOwn(own, others.values()))
                     : Reply.error(
-                        "UNKNOWN connections may remain at the nodes %s, which did not answer: repeat the command"
+                        "UNKNOWN connections may remain at the nodes %s, which did not answer: repeat the command when they are back or removed"
                             .formatted(silent)));
           });
     });
