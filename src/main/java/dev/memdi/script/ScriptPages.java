@@ -89,9 +89,13 @@ final class ScriptPages implements KeyPages {
 
   @Override
   public void count(int database, LongConsumer next) {
+    Prefixes readable = run.request.permissions().read();
     next.accept(
-        run.request.permissions().read().isAll()
-            ? run.charged(() -> run.keys.count(Database.prefix(database)))
+        readable.patterns().isEmpty()
+            ? readable.inOrder().stream()
+                .map(name -> Database.key(database, name).bytes())
+                .mapToLong(prefix -> run.charged(() -> run.keys.count(prefix)))
+                .sum()
             : walk(database, Bytes.EMPTY, Optional.empty(), Long.MAX_VALUE, _ -> {}));
   }
 

@@ -6,6 +6,7 @@ import dev.memdi.access.Grants;
 import dev.memdi.access.Prefixes;
 import dev.memdi.access.User;
 import dev.memdi.access.Verb;
+import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Consistency;
@@ -19,6 +20,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.codec.ChangeDetail;
@@ -246,6 +248,16 @@ public final class GuardedRouter implements Router {
         IntStream.range(0, view.shards()).mapToObj(n -> new Part(n, read, List.of(n))).toList();
     new OutcomeCollector(read, parts, Long.MAX_VALUE, like.whenDone())
         .start((part, whenRead) -> view.submit(like.part(read, whenRead).inShard(part.shard())));
+  }
+
+  /** Counts the keys that a listing reads, including those that the caller's patterns hide. */
+  public void countCandidates(Submission count) {
+    List<Operation> narrowed = checks.permissions().narrow(count.operation());
+    if (narrowed.isEmpty()) {
+      count.complete(new Outcome.Done(new Result.Counted(0), new Assurance.Linearizable()));
+    } else {
+      readAll(router::submit, count, narrowed, Prefixes.ALL);
+    }
   }
 
   /** Reads several prefixes, and answers as if there were no other keys. */

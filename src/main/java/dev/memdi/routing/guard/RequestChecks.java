@@ -114,8 +114,9 @@ public final class RequestChecks {
     return denied == null ? null : deny(permissions.user(), denied);
   }
 
-  public boolean readsAll() {
-    return permissions().read().isAll();
+  /** Whether the caller's keys can't be counted without reading their names. */
+  public boolean readsByPattern() {
+    return !permissions().read().patterns().isEmpty();
   }
 
   /** Checks the commands of an operation that the edge will send in another form. */

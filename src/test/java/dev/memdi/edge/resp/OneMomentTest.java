@@ -8,6 +8,8 @@ import dev.memdi.KeyValues;
 import dev.memdi.MemdiClient;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.TestProfile;
@@ -41,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class OneMomentTest {
   private static final int ROUNDS = TestProfile.count(50, 3000);
+  private static final int MANY = 101_000;
   private static final List<String> NAMES = IntStream.range(0, 32).mapToObj(n -> "k" + n).toList();
 
   private static RespNode nodes;
@@ -124,6 +127,57 @@ class OneMomentTest {
     }
   }
 
+  @Test
+  void manyKeysOfAPrefixAreCountedUnderLocks() throws Exception {
+    try (RawRespClient writer = nodes.raw(1);
+        RawRespClient reader = amongManyKeys("prefix", "%R~at:*")) {
+      long before = revisionOfA();
+      together(
+          _ -> assertThat(writer.call("SET", "b", "v")).isEqualTo("+OK"),
+          _ -> assertThat(reader.call("DBSIZE")).isEqualTo(":" + MANY));
+      assertThat(revisionOfA() - before).isGreaterThan(2);
+    }
+  }
+
+  @Test
+  void fewReadableKeysAmongManyAreFoundWithoutLocks() throws Exception {
+    try (RawRespClient writer = nodes.raw(1);
+        RawRespClient reader = amongManyKeys("pattern", "%R~*:7")) {
+      long before = revisionOfA();
+      together(
+          1,
+          _ -> assertThat(writer.call("SET", "b", "v")).isEqualTo("+OK"),
+          _ -> {
+            assertThat(reader.call("DBSIZE")).isEqualTo(":1");
+            assertThat(reader.call("KEYS", "*")).isEqualTo("[at:7]");
+          });
+      assertThat(revisionOfA() - before).isLessThan(4);
+    }
+  }
+
+  /** Locks show in the revisions of this shard, since {@code b} is in another. */
+  private static long revisionOfA() {
+    var written = nodes.cluster().keyValues(0).set(Key.utf8("a"), Bytes.EMPTY);
+    return written.toCompletableFuture().join().revision().index();
+  }
+
+  /** Loads more keys than a coordinator may list, and signs in as a new user. */
+  private static RawRespClient amongManyKeys(String user, String rule) {
+    for (int from = 0; from < MANY; from += 1000) {
+      List<Operation.Set> sets =
+          IntStream.range(from, from + 1000)
+              .mapToObj(n -> Operation.Set.of(Key.utf8("at:" + n), Bytes.EMPTY))
+              .toList();
+      var loaded = nodes.cluster().keyValues(0).execute(new Operation.SetMany(sets));
+      assertThat(loaded.toCompletableFuture().join()).isInstanceOf(Outcome.Done.class);
+    }
+    RawRespClient client = nodes.raw(2);
+    assertThat(client.call("ACL", "SETUSER", user, "on", ">secret", rule, "+keys", "+dbsize"))
+        .isEqualTo("+OK");
+    Await.value("the user", () -> client.call("AUTH", user, "secret"), "+OK"::equals);
+    return client;
+  }
+
   /** The writer's deletes and the reader's locks both pass a full keyspace. */
   @Test
   void fullKeyspaceIsListedAndCountedWhileKeysAreDeleted() throws Exception {
@@ -174,25 +228,31 @@ class OneMomentTest {
         .allMatch(it -> it.orElseThrow().equals("7"));
   }
 
-  /** Runs both until each has done its rounds, so neither may starve the other. */
   private static void together(Round write, Round read) throws Exception {
+    together(ROUNDS, write, read);
+  }
+
+  /** Runs both until each has done its rounds, so neither may starve the other. */
+  private static void together(int rounds, Round write, Round read) throws Exception {
     AtomicInteger unfinished = new AtomicInteger(2);
     AtomicBoolean ended = new AtomicBoolean();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Callable<Boolean>> both =
-          List.of(() -> repeat(write, unfinished, ended), () -> repeat(read, unfinished, ended));
+          List.of(
+              () -> repeat(rounds, write, unfinished, ended),
+              () -> repeat(rounds, read, unfinished, ended));
       for (Future<Boolean> one : threads.invokeAll(both)) {
         one.get();
       }
     }
   }
 
-  private static boolean repeat(Round round, AtomicInteger unfinished, AtomicBoolean ended)
-      throws Exception {
+  private static boolean repeat(
+      int rounds, Round round, AtomicInteger unfinished, AtomicBoolean ended) throws Exception {
     try {
       for (int number = 0; !ended.get(); number++) {
         round.run(number);
-        if (number == ROUNDS && unfinished.decrementAndGet() == 0) {
+        if (number == rounds && unfinished.decrementAndGet() == 0) {
           break;
         }
       }

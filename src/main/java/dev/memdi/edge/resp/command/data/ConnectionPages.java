@@ -44,7 +44,6 @@ final class ConnectionPages implements KeyPages {
   private Consumer<AuditLog.Outcome> audit = _ -> {};
   private Consumer<Reply> whenDone = _ -> {};
   private Consumer<ReplyValue> whenRead = this::send;
-  private long keysRead; // one by one, since the last first page
   private ClientMemory.@Nullable AnswerSpace space; // for a list of keys
 
   ConnectionPages(Call call) {
@@ -64,11 +63,6 @@ final class ConnectionPages implements KeyPages {
   void collect(Runnable work, Consumer<ReplyValue> next) {
     whenRead = next;
     work.run();
-  }
-
-  /** How many keys a coordinator would have to read one by one for the same reply. */
-  long keysRead() {
-    return keysRead;
   }
 
   @Override
@@ -129,13 +123,7 @@ final class ConnectionPages implements KeyPages {
       return;
     }
 
-    read(
-        new Operation.Names(stored, after, limit),
-        result -> {
-          Result.Page page = (Result.Page) result;
-          keysRead = (after.isEmpty() ? 0 : keysRead) + page.entries().size();
-          next.accept(page);
-        });
+    read(new Operation.Names(stored, after, limit), result -> next.accept((Result.Page) result));
   }
 
   @Override
@@ -146,11 +134,7 @@ final class ConnectionPages implements KeyPages {
     }
     read(
         new Operation.Count(Database.prefix(database)),
-        result -> {
-          long keys = ((Result.Counted) result).keys();
-          keysRead = call.client().router().checks().readsAll() ? 0 : keys;
-          next.accept(keys);
-        });
+        result -> next.accept(((Result.Counted) result).keys()));
   }
 
   @Override

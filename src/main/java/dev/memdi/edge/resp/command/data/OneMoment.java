@@ -1,5 +1,7 @@
 package dev.memdi.edge.resp.command.data;
 
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Database;
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -46,12 +48,15 @@ final class OneMoment implements Runnable {
 
   static boolean isNeededFor(Call call) {
     String name = call.command().name();
-    return (name.equals("dbsize")
-            || (name.equals("keys") && !HashSlot.isShared(Glob.of(call.argument(1)).prefix())))
+    return (name.equals("dbsize") || (name.equals("keys") && !HashSlot.isShared(prefix(call))))
         && call.router().shards() > 1
         && call.hasLeaders()
         && call.readsAtLeaders()
         && !call.backend().redirection().dividesKeysFor(call.client());
+  }
+
+  private static Bytes prefix(Call call) {
+    return call.size() == 1 ? Bytes.EMPTY : Glob.of(call.argument(1)).prefix();
   }
 
   @Override
@@ -60,17 +65,36 @@ final class OneMoment implements Runnable {
   }
 
   private void verify(Result before, ReplyValue reply) {
-    if (reply instanceof ReplyValue.Failure || pages.keysRead() > MAX_LOCKED_KEYS) {
+    if (reply instanceof ReplyValue.Failure) {
       pages.send(reply);
       return;
     }
     revisions(after -> {
       if (after.equals(before) && call.router().keyspace().first() == generation) {
         pages.send(reply);
+      } else if (call.size() == 1 && !call.client().router().checks().readsByPattern()) {
+        lock(reply); // the count reads no names
       } else {
-        call.router().submit(pages.submission(command, locked -> end(locked, reply)));
+        lockIfFew(reply);
       }
     });
+  }
+
+  private void lockIfFew(ReplyValue inPages) {
+    var count = new Operation.Count(Database.key(call.database(), prefix(call)).bytes());
+    Consumer<Outcome> next =
+        orFail(counted -> {
+          if (((Result.Counted) counted).keys() > MAX_LOCKED_KEYS) {
+            pages.send(inPages);
+          } else {
+            lock(inPages);
+          }
+        });
+    call.client().router().countCandidates(pages.submission(count, next));
+  }
+
+  private void lock(ReplyValue inPages) {
+    call.router().submit(pages.submission(command, locked -> end(locked, inPages)));
   }
 
   /** The keys may also exceed a coordinator's limits. */
@@ -85,15 +109,17 @@ final class OneMoment implements Runnable {
   }
 
   private void revisions(Consumer<Result> next) {
-    Consumer<Outcome> whenRead =
-        outcome -> {
-          switch (outcome) {
-            case Outcome.Done done -> next.accept(done.result());
-            case Outcome.Refused(Refusal why) -> fail(why);
-            case Outcome.Unknown(String why) -> fail(new Refusal.Unavailable(why));
-          }
-        };
-    call.client().router().revisions(pages.submission(command, whenRead));
+    call.client().router().revisions(pages.submission(command, orFail(next)));
+  }
+
+  private Consumer<Outcome> orFail(Consumer<Result> next) {
+    return outcome -> {
+      switch (outcome) {
+        case Outcome.Done done -> next.accept(done.result());
+        case Outcome.Refused(Refusal why) -> fail(why);
+        case Outcome.Unknown(String why) -> fail(new Refusal.Unavailable(why));
+      }
+    };
   }
 
   private void fail(Refusal why) {
