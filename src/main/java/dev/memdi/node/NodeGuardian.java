@@ -274,7 +274,10 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         leaders.connectionLost(lost.node());
         tellReplicas(new ShardReplica.ConnectionLost(lost.node()));
       }
-      case NodeCrashed(NodeId node) -> catalog.ifPresent(present -> present.processEnded(node));
+      case NodeCrashed(NodeId node) -> {
+        channels.peers().processEnded(node);
+        catalog.ifPresent(present -> present.processEnded(node));
+      }
       case PreferenceChanged changed -> {
         preference = changed.preference();
         forwardView();

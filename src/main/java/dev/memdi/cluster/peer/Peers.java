@@ -12,6 +12,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.SortedMap;
@@ -72,6 +73,7 @@ public final class Peers {
     final PeerQueue queue = new PeerQueue();
     final Queue<Wait> waits = new ArrayDeque<>();
     boolean isInView;
+    boolean hasEnded;
     boolean hasAcknowledged;
     boolean hasMissedNotes;
     NoteMessage.@Nullable Handled lastHandled; // of its notes
@@ -160,6 +162,15 @@ public final class Peers {
   /** The other nodes. */
   public synchronized List<NodeId> nodes() {
     return List.copyOf(peers.keySet());
+  }
+
+  /** The other nodes, without those whose process is known to have ended. */
+  public synchronized List<NodeId> running() {
+    return peers.values().stream().filter(peer -> !peer.hasEnded).map(peer -> peer.id).toList();
+  }
+
+  public synchronized void processEnded(NodeId node) {
+    Optional.ofNullable(peers.get(node)).ifPresent(peer -> peer.hasEnded = true);
   }
 
   /** Whether a node is known and answers. Its clients count only so long. */
@@ -471,6 +482,7 @@ public final class Peers {
       return;
     }
     peer.hasAcknowledged = true;
+    peer.hasEnded = false; // a firewall can look like the end of a process
     peer.queue.acknowledge(now);
     peer.waits.removeIf(wait -> {
       if (peer.queue.holds(wait.position)) {

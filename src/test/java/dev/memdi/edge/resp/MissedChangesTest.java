@@ -119,6 +119,13 @@ class MissedChangesTest {
         nodes.cluster().heal();
       }
       Await.that("all nodes answer", () -> admin.call(kill).startsWith(":"));
+
+      nodes.cluster().kill(2);
+      try {
+        Await.that("a dead node has no clients", () -> admin.call(kill).startsWith(":"));
+      } finally {
+        nodes.cluster().restart(2);
+      }
     }
   }
 }

@@ -64,7 +64,7 @@ public final class ClusterClients {
         whenDone -> ask(call, question, answers -> whenDone.accept(reply.apply(answers))));
   }
 
-  /** Like {@link #plan}, but the reply is an error unless every node has answered. */
+  /** Like {@link #plan}, but the reply is an error unless every running node has answered. */
   static Plan.Later planForAll(Call call, Question question, Function<List<Bytes>, Reply> reply) {
     Peers peers = call.backend().clients().peers();
     return new Plan.Later(whenDone -> {
@@ -73,7 +73,7 @@ public final class ClusterClients {
           note(question, call.words(), 0),
           others -> {
             List<String> silent =
-                peers.nodes().stream()
+                peers.running().stream()
                     .filter(it -> !others.containsKey(it))
                     .map(NodeId::name)
                     .toList();
