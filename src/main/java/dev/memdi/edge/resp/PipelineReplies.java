@@ -37,9 +37,8 @@ final class PipelineReplies {
       implements PopReplies.MayPop {
     @Override
     public @Nullable Popped popped() {
-      return keyed.steps().size() == 1
-          ? Popped.of(keyed.steps().getFirst(), batch.answers(number).outcome(0))
-          : null;
+      int at = PopReplies.positionOfPop(keyed);
+      return at < 0 ? null : Popped.of(keyed.steps().get(at), batch.answers(number).outcome(at));
     }
 
     @Override

@@ -77,10 +77,7 @@ final class PopReplies {
 
   /** Marks a pop, with a ticket if its keyspace redelivers. Other plans stay as they are. */
   Plan begin(Plan plan) {
-    if (!(plan instanceof Plan.Keyed keyed
-        && keyed.steps().size() == 1
-        && keyed.steps().getFirst() instanceof Step.Call call
-        && Popped.isPop(call))) {
+    if (!(plan instanceof Plan.Keyed keyed) || positionOfPop(keyed) < 0) {
       return plan;
     }
     router = client.router();
@@ -89,11 +86,21 @@ final class PopReplies {
     if (!router.hasLeaders()) {
       return plan;
     }
-    return Plan.one(
+    List<Step> steps = new ArrayList<>(keyed.steps());
+    int at = positionOfPop(keyed);
+    Step.Call pop = (Step.Call) steps.get(at);
+    steps.set(
+        at,
         settings.redelivers(router.keyspace())
-            ? Popped.withTicket(call, ThreadLocalRandom.current().nextLong())
-            : Popped.withoutTicket(call),
-        keyed.reply().andThen(Popped::withoutDeadline));
+            ? Popped.withTicket(pop, ThreadLocalRandom.current().nextLong())
+            : Popped.withoutTicket(pop));
+    return new Plan.Keyed(steps, keyed.reply().andThen(Popped::withoutDeadline));
+  }
+
+  /** -1 for other commands. Tracking with {@code NOLOOP} puts a pop between two reads. */
+  static int positionOfPop(Plan.Keyed plan) {
+    int middle = plan.steps().size() / 2;
+    return !plan.steps().isEmpty() && Popped.isPop(plan.steps().get(middle)) ? middle : -1;
   }
 
   /** Sends the replies so far if the last one has elements. Returns the number of bytes. */

@@ -147,10 +147,12 @@ class PopRepliesTest {
     Await.value("the list", PopRepliesTest::contents, before::equals);
   }
 
-  @Test
-  void elementOfAKilledClientGoesBack() throws InterruptedException {
+  @ParameterizedTest
+  @ValueSource(strings = {"CLIENT TRACKING OFF", "CLIENT TRACKING ON NOLOOP"})
+  void elementOfAKilledClientGoesBack(String tracking) throws InterruptedException {
     String before = contents();
     try (RawRespClient client = new RawRespClient(redelivering)) {
+      assertThat(client.call(tracking.split(" "))).contains("OK");
       String id = client.call("CLIENT", "ID").replaceAll("\\D", "");
       client.send("RPOP", KEY);
       Runnable outcome = router.outcomes.take();
