@@ -29,13 +29,15 @@ public record Rpc<Q, R>(MethodDescriptor<Q, R> method, Need needs, Handler<Q, R>
       return false;
     }
 
-    /** The socket has taken the whole response. */
-    default void wasSent() {}
-
     /** Its call has ended, so no client gets the result. */
     default void abandon() {
       stopWaiting();
     }
+  }
+
+  /** The result of a unary handler that must know when the socket has taken all of it. */
+  public interface Followed {
+    void wasSent();
   }
 
   /** Has a stream of responses for one request. */

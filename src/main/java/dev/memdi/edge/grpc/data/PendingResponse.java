@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * call, so the most frequent calls build no chain of stages.
  */
 final class PendingResponse<R> extends CompletableFuture<R>
-    implements Consumer<Outcome>, Rpc.Waiting {
+    implements Consumer<Outcome>, Rpc.Waiting, Rpc.Followed {
   private final Function<Outcome.Done, R> message;
   private @Nullable CompletableFuture<Boolean> sent; // only commands need it
   private Runnable stop = () -> {};

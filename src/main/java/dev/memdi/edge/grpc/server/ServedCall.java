@@ -349,7 +349,9 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
 
   @Override
   public void onComplete() {
-    waiting.wasSent();
+    if (waiting instanceof Rpc.Followed response) {
+      response.wasSent();
+    }
     onCancel();
   }
 
