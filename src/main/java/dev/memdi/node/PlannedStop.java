@@ -28,16 +28,22 @@ record PlannedStop(
     Primary primary) {
   private static final Duration HAND_OVER_TIMEOUT = Duration.ofMillis(1500);
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration FIRST_POPS_TIMEOUT = Duration.ofMillis(500);
   private static final Duration POPS_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-  /** Registers the steps of the stop: transfer all leaderships first, fsync the logs last. */
+  /**
+   * Registers the steps of the stop: confirm pops first, since the other nodes may stop as well,
+   * then transfer all leaderships, and fsync the logs last.
+   */
   void prepare() {
     CoordinatedShutdown.get(system)
         .addTask(
             CoordinatedShutdown.PhaseBeforeServiceUnbind(),
             "memdi-hands-over",
-            () -> handOverPrimary().thenCompose(_ -> transferLeaderships()));
+            () ->
+                CompletableFuture.allOf(settlePops(FIRST_POPS_TIMEOUT), handOverPrimary())
+                    .thenCompose(_ -> transferLeaderships()));
     CoordinatedShutdown.get(system)
         .addTask(CoordinatedShutdown.PhaseServiceStop(), "memdi-settles", this::settle);
   }
@@ -47,11 +53,15 @@ record PlannedStop(
    * clients, and its replicas acknowledge nothing more.
    */
   private CompletionStage<Done> settle() {
+    return settlePops(POPS_TIMEOUT).thenCompose(_ -> settleReplicas());
+  }
+
+  private CompletableFuture<Done> settlePops(Duration timeout) {
     CompletableFuture<Done> pops = new CompletableFuture<>();
     Runnable proceed = () -> pops.complete(Done.getInstance());
     guardian.tell(new NodeGuardian.SettlePops(proceed));
-    system.scheduler().scheduleOnce(POPS_TIMEOUT, proceed, system.executionContext());
-    return pops.thenCompose(_ -> settleReplicas());
+    system.scheduler().scheduleOnce(timeout, proceed, system.executionContext());
+    return pops;
   }
 
   /** Unlike Pekko's ask, this never times out. */
@@ -68,7 +78,7 @@ record PlannedStop(
   }
 
   /** Comes first, so that the leaderships go where the clients go. */
-  private CompletionStage<Boolean> handOverPrimary() {
+  private CompletableFuture<Boolean> handOverPrimary() {
     return primary
         .handOver(board.get().id().name())
         .toCompletableFuture()

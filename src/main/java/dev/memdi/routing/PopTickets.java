@@ -55,6 +55,7 @@ final class PopTickets {
   private final List<Long> renewed = new ArrayList<>();
   private boolean sweeping;
   private boolean writing;
+  private boolean stopping;
   private long drainedAt; // when the bucket is empty
   private long receiptAt; // when the confirmed tickets must be sent
 
@@ -96,8 +97,9 @@ final class PopTickets {
     sendIfDue();
   }
 
-  /** Confirms all sent replies at shutdown, after the edges have closed their connections. */
+  /** Confirms all sent replies, since the node stops. From now on, no receipt waits. */
   void confirmSent() {
+    stopping = true;
     open.forEach((number, ticket) -> {
       if (ticket.sent) {
         confirm(number, ticket, false);
@@ -113,7 +115,7 @@ final class PopTickets {
       // The cap lets a busy queue that calms down be confirmed at once again soon.
       long level = Math.clamp(drainedAt - now, 0, BURST_NANOS + SHARE_NANOS) + PACE_NANOS;
       drainedAt = now + level;
-      if (level <= BURST_NANOS && !mayWait) {
+      if (stopping || (level <= BURST_NANOS && !mayWait)) {
         receiptAt = now;
       } else if (confirmed.isEmpty()) {
         receiptAt = now + SHARE_NANOS;
