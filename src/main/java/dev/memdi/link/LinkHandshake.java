@@ -8,7 +8,6 @@ import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.codec.StatusCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.security.MessageDigest;
 import java.util.List;
@@ -112,7 +111,7 @@ final class LinkHandshake {
   }
 
   /** The client side: sends its {@link Hello} and waits for the answer. */
-  static final class Client extends ChannelInboundHandlerAdapter {
+  static final class Client extends ByteToMessageDecoder {
     private final Connector connector;
     private final Hello hello;
     private final Bytes answer;
@@ -134,27 +133,20 @@ final class LinkHandshake {
     }
 
     @Override
-    public void channelRead(ChannelHandlerContext context, Object message) {
-      ByteBuf in = (ByteBuf) message;
-      if (in.readableBytes() < 4 + answer.length() || in.readInt() != MAGIC || !takeAnswer(in)) {
-        in.release();
-        var _ = context.close();
+    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> unused) {
+      if (in.readableBytes() < 4 + answer.length()) {
         return;
       }
-      known = true;
-      Link link = connector.begin(hello.to(), context.channel());
-      context.pipeline().replace(this, "link", link);
-      if (in.isReadable()) {
-        context.fireChannelRead(in); // to the link, and not through TLS again
-      } else {
-        in.release();
-      }
-    }
-
-    private boolean takeAnswer(ByteBuf in) {
       byte[] given = new byte[answer.length()];
+      int magic = in.readInt();
       in.readBytes(given);
-      return MessageDigest.isEqual(given, answer.array());
+      known = magic == MAGIC && MessageDigest.isEqual(given, answer.array());
+      if (known) { // the link gets the bytes that remain
+        context.pipeline().replace(this, "link", connector.begin(hello.to(), context.channel()));
+      } else {
+        in.skipBytes(in.readableBytes());
+        var _ = context.close();
+      }
     }
 
     @Override

@@ -24,14 +24,12 @@ import dev.memdi.cluster.discovery.Rejoining;
 import dev.memdi.cluster.transport.DirectTransport;
 import dev.memdi.config.Address;
 import dev.memdi.config.ClusterSettings;
-import dev.memdi.config.SecretSettings.Authentication;
 import dev.memdi.config.Settings;
 import dev.memdi.link.LinkRegistry;
 import dev.memdi.link.PeerLinks;
 import dev.memdi.node.lookup.NameServiceSource;
 import dev.memdi.node.lookup.RegistryClient;
 import dev.memdi.node.startup.NodeConfig;
-import dev.memdi.node.storage.SecretMark;
 import dev.memdi.tls.Tls;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -58,7 +56,7 @@ final class ClusterAdapter implements MembershipActions {
   private final Clock clock;
   private final ClusterSettings settings;
   private final boolean holdsData;
-  private final boolean isNewWithoutChoice;
+  private final Settings all;
   private final LinkRegistry linkRegistry = new LinkRegistry();
   private final PekkoMembership membership;
   private final CompletableFuture<Done> started = new CompletableFuture<>();
@@ -71,9 +69,7 @@ final class ClusterAdapter implements MembershipActions {
     this.clock = clock;
     this.settings = settings.cluster();
     this.holdsData = settings.node().holdsData();
-    this.isNewWithoutChoice =
-        settings.secret().authentication() == Authentication.AUTO
-            && SecretMark.read(settings) == SecretMark.Past.UNKNOWN;
+    this.all = settings;
     this.membership = new PekkoMembership(system);
   }
 
@@ -202,13 +198,7 @@ final class ClusterAdapter implements MembershipActions {
           "memdi-rejoining",
           Props.empty());
     }
-    SecretWatch secrets =
-        new SecretWatch(
-            system,
-            findings,
-            isNewWithoutChoice ? Optional.of(this::stopWhenStarted) : Optional.empty());
-    secrets.found("seeds", settings.seeds());
-    secrets.start();
+    SecretWatch secrets = new SecretWatch(system, all, findings, this::stopWhenStarted);
     if (!discovery.findsOthers()) {
       system.systemActorOf(
           Joining.create(clock, settings.seeds(), settings.expect()),

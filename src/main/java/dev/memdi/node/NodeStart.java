@@ -19,7 +19,6 @@ import dev.memdi.node.storage.CursorCounter;
 import dev.memdi.node.storage.IdentityOnDisk;
 import dev.memdi.node.storage.KeyspaceRecords;
 import dev.memdi.node.storage.RememberedCluster;
-import dev.memdi.node.storage.SecretMark;
 import dev.memdi.placement.NodeDescription;
 import dev.memdi.placement.core.PlacementReport;
 import dev.memdi.placement.core.Space;
@@ -27,7 +26,6 @@ import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.routing.command.NodeCursors;
 import dev.memdi.store.StoreRules;
-import dev.memdi.tls.Tls;
 import java.io.File;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -62,8 +60,8 @@ public record NodeStart(
       StoreRules storeRules,
       KeyspaceRecords keyspaceRecords,
       KeyspaceEngines engines) {
-    SecretMark.write(settings, Tls.of(system).hasSecret());
     NodeProof proof = new NodeProof(system.settings().config(), settings);
+    proof.markDirectory();
     proof.warning().ifPresent(LoggerFactory.getLogger(NodeStart.class)::warn);
     board.findings().watch(() -> proof.findings(access));
     SystemClock clock = new SystemClock();

@@ -5,6 +5,9 @@ import dev.memdi.api.Findings;
 import dev.memdi.cluster.PekkoMembership;
 import dev.memdi.cluster.discovery.NodeSource;
 import dev.memdi.config.Address;
+import dev.memdi.config.SecretSettings;
+import dev.memdi.config.Settings;
+import dev.memdi.node.storage.SecretMark;
 import dev.memdi.tls.PortProbe;
 import dev.memdi.tls.Tls;
 import java.time.Duration;
@@ -20,8 +23,8 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports a {@link SecretMismatch} until this node has met another one. Pekko's remoting would only
- * stay silent.
+ * Explains why this node can't talk to the nodes that it wants to join, until it has met one.
+ * Pekko's remoting would only stay silent.
  */
 final class SecretWatch {
   private static final Duration FIRST = Duration.ofSeconds(5);
@@ -30,21 +33,22 @@ final class SecretWatch {
 
   private final ActorSystem<?> system;
   private final Findings findings;
-  private final Optional<Consumer<String>> stop;
-  private final Map<String, List<Address>> contacts = new ConcurrentHashMap<>();
+  private final Consumer<String> stop;
+  private final boolean isNewWithoutChoice;
+  private final Map<String, List<Address>> contacts = new ConcurrentHashMap<>(); // by source
 
-  /**
-   * @param stop stops this node beside a cluster without a secret; empty if it waits instead
-   */
-  SecretWatch(ActorSystem<?> system, Findings findings, Optional<Consumer<String>> stop) {
+  /** Starts to watch. A new node calls {@code stop} beside a cluster without a secret. */
+  SecretWatch(ActorSystem<?> system, Settings settings, Findings findings, Consumer<String> stop) {
     this.system = system;
     this.findings = findings;
     this.stop = stop;
-  }
-
-  /** The seeds, a registry or a DNS name list these nodes now. */
-  void found(String source, List<Address> nodes) {
-    contacts.put(source, nodes);
+    this.isNewWithoutChoice =
+        settings.secret().authentication() == SecretSettings.Authentication.AUTO
+            && SecretMark.read(settings) == SecretMark.Past.UNKNOWN;
+    contacts.put("seeds", settings.cluster().seeds());
+    if (!Tls.of(system).isOn()) {
+      schedule(FIRST);
+    }
   }
 
   /** The same source, whose answers this watch sees too. */
@@ -52,7 +56,7 @@ final class SecretWatch {
     return new NodeSource() {
       @Override
       public void ask(Address address, Optional<String> cluster, Consumer<Answer> receiver) {
-        source.ask(address, cluster, receiver.andThen(it -> found(it.source(), it.nodes())));
+        source.ask(address, cluster, receiver.andThen(it -> contacts.put(it.source(), it.nodes())));
       }
 
       @Override
@@ -60,12 +64,6 @@ final class SecretWatch {
         return source.needsReports();
       }
     };
-  }
-
-  void start() {
-    if (!Tls.of(system).isOn()) {
-      schedule(FIRST);
-    }
   }
 
   private void schedule(Duration pause) {
@@ -79,30 +77,43 @@ final class SecretWatch {
 
   private void check() {
     PekkoMembership membership = new PekkoMembership(system);
-    SecretMismatch mismatch =
-        new SecretMismatch(
-            Tls.of(system).hasSecret(),
-            contacts.values().stream()
-                .flatMap(List::stream)
-                .distinct()
-                .filter(node -> !node.equals(membership.self()) && !isOver())
-                .collect(
-                    Collectors.toMap(
-                        node -> node, node -> new PortProbe(Tls.of(system)).of(node))));
+    Tls tls = Tls.of(system);
+    List<Address> others =
+        contacts.values().stream()
+            .flatMap(List::stream)
+            .filter(node -> !node.equals(membership.self()))
+            .distinct()
+            .toList();
+    Map<PortProbe, List<Address>> ports =
+        others.stream()
+            .takeWhile(_ -> !isOver())
+            .collect(Collectors.groupingBy(node -> PortProbe.of(node, tls)));
     findings.clear(FINDING);
     if (isOver()) {
       return;
     }
-    Optional<String> problem = mismatch.problem();
-    if (stop.isPresent() && !membership.isMember() && mismatch.isBesidePlainCluster()) {
-      stop.get().accept(problem.orElseThrow());
-      return;
+    List<Address> plain = ports.getOrDefault(PortProbe.NO_PROOF, List.of());
+    List<Address> foreign = ports.get(PortProbe.OTHER_PROOF);
+    if (tls.hasSecret() && !plain.isEmpty()) {
+      String why =
+          ("it proves a secret, but %s run without one. To join them, as in a rolling upgrade,"
+                  + " start it with memdi.cluster.authentication = off. To close the cluster, %s")
+              .formatted(plain, SecretSettings.SWITCH_OVER);
+      if (isNewWithoutChoice && !membership.isMember() && plain.size() * 2 > others.size()) {
+        stop.accept(why);
+        return;
+      }
+      report(why);
+    } else if (foreign != null && tls.hasSecret()) {
+      report(foreign + " have another secret, or certificates: " + SecretSettings.GIVE_SECRET);
+    } else if (foreign != null) {
+      report(foreign + " ask for a secret or a certificate: " + SecretSettings.SWITCH_OVER);
     }
-    problem.ifPresent(why -> {
-      LoggerFactory.getLogger(SecretWatch.class).error("this node can't join the others: {}", why);
-      findings.raise(
-          FINDING, new Finding(Finding.Kind.NOT_JOINED, "can't join the others: " + why));
-    });
     schedule(INTERVAL);
+  }
+
+  private void report(String why) {
+    LoggerFactory.getLogger(SecretWatch.class).error("this node can't join the others: {}", why);
+    findings.raise(FINDING, new Finding(Finding.Kind.NOT_JOINED, "can't join the others: " + why));
   }
 }

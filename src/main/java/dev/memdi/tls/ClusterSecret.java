@@ -9,7 +9,6 @@ import dev.memdi.config.InvalidConfigException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -54,23 +53,19 @@ public final class ClusterSecret {
    */
   public static ClusterSecret read(Optional<Path> file, Map<String, String> environment) {
     String place = file.map(path -> "memdi.cluster.secret-file = " + path).orElse(VARIABLE);
-    ClusterSecret secret;
+    String text;
     try {
-      secret =
-          new ClusterSecret(
-              file.isPresent()
-                  ? TextFile.read(file.get())
-                  : environment.getOrDefault(VARIABLE, ""));
+      text = file.isPresent() ? TextFile.read(file.get()) : environment.getOrDefault(VARIABLE, "");
     } catch (IOException e) {
       throw new InvalidConfigException(List.of(place + ": can't be read: " + e));
     }
-    if (secret.text.length() < MIN_LENGTH) {
+    if (text.strip().length() < MIN_LENGTH) {
       throw new InvalidConfigException(
           List.of(
               "%s: the secret has fewer than %d characters; make one with: openssl rand -hex 32"
                   .formatted(place, MIN_LENGTH)));
     }
-    return secret;
+    return new ClusterSecret(text);
   }
 
   /** Makes the actor system of that configuration {@link #read} its secret there. */
@@ -87,19 +82,9 @@ public final class ClusterSecret {
     return Optional.of(read(file.map(Path::of), System.getenv()));
   }
 
-  public static ClusterSecret random() {
-    byte[] key = new byte[32];
-    new SecureRandom().nextBytes(key);
-    return new ClusterSecret(derivedText(key));
-  }
-
   /** The same secret in a form that is quick to load, and hides the password that it was. */
   public String derivedText() {
-    return derivedText(key());
-  }
-
-  private static String derivedText(byte[] key) {
-    return DERIVED_PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(key);
+    return DERIVED_PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(key());
   }
 
   /** The 32 bytes of the private key. */

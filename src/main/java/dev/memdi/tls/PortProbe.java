@@ -5,68 +5,53 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.security.cert.CertificateException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
-/** Finds out what the cluster port of another node asks for. It sends no data, and blocks. */
-public final class PortProbe {
+/** What the cluster port of another node asks for. */
+public enum PortProbe {
+  /** This node's own secret, or the port does not answer. */
+  NO_MISMATCH,
+  NO_PROOF,
+  /** Another secret, or a certificate. */
+  OTHER_PROOF;
+
   private static final int TIMEOUT_MILLIS = 2000;
 
-  /** What a port asks for. */
-  public enum Result {
-    /** It does not answer. */
-    UNKNOWN,
-    NO_PROOF,
-    SAME_SECRET,
-    /** Another secret, or a certificate. */
-    OTHER_PROOF
-  }
-
-  private final SSLContext context;
-
-  public PortProbe(Tls tls) {
-    this.context = tls.remoting().orElseGet(() -> SecretTls.context(ClusterSecret.random()));
-  }
-
-  public Result of(Address node) {
-    try (Socket plain = connect(node);
-        SSLSocket socket =
-            (SSLSocket) context.getSocketFactory().createSocket(plain, null, node.port(), true)) {
-      socket.startHandshake();
-      return Result.SAME_SECRET;
-    } catch (SocketTimeoutException e) {
-      return Result.UNKNOWN;
-    } catch (IOException e) {
-      if (e.getCause() instanceof SecretTls.OtherKeyException) {
-        return Result.OTHER_PROOF;
+  /** Sends no data, and blocks. */
+  public static PortProbe of(Address node, Tls own) {
+    SSLContext context = own.remoting().orElseGet(() -> SecretTls.context(new byte[32]));
+    Socket plain = new Socket();
+    try (plain) {
+      connect(plain, node);
+      try (var socket = context.getSocketFactory().createSocket(plain, null, node.port(), true)) {
+        ((SSLSocket) socket).startHandshake();
       }
-      return staysOpen(node) ? Result.NO_PROOF : Result.UNKNOWN;
+      return NO_MISMATCH;
+    } catch (IOException e) {
+      if (e.getCause() instanceof CertificateException) {
+        return OTHER_PROOF;
+      }
+      boolean wasClosed = plain.isConnected() && !(e instanceof SocketTimeoutException);
+      return wasClosed && staysOpen(node) ? NO_PROOF : NO_MISMATCH;
     }
   }
 
   /** A node without TLS closes the connection at a handshake, but so does a proxy without node. */
   private static boolean staysOpen(Address node) {
-    try (Socket silent = connect(node)) {
-      try {
-        var _ = silent.getInputStream().read();
-        return false;
-      } catch (SocketTimeoutException e) {
-        return true;
-      }
-    } catch (IOException e) {
+    Socket silent = new Socket();
+    try (silent) {
+      connect(silent, node);
+      var _ = silent.getInputStream().read();
       return false;
+    } catch (IOException e) {
+      return silent.isConnected() && e instanceof SocketTimeoutException;
     }
   }
 
-  private static Socket connect(Address node) throws IOException {
-    Socket socket = new Socket();
-    try {
-      socket.connect(new InetSocketAddress(node.host(), node.port()), TIMEOUT_MILLIS);
-      socket.setSoTimeout(TIMEOUT_MILLIS);
-      return socket;
-    } catch (IOException e) {
-      socket.close();
-      throw e;
-    }
+  private static void connect(Socket socket, Address node) throws IOException {
+    socket.connect(new InetSocketAddress(node.host(), node.port()), TIMEOUT_MILLIS);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
   }
 }

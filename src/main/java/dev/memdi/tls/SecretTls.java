@@ -30,18 +30,9 @@ final class SecretTls implements X509TrustManager {
     this.own = own;
   }
 
-  /** The peer has shown another key. */
-  static final class OtherKeyException extends CertificateException {
-    private static final long serialVersionUID = 1L;
-
-    OtherKeyException() {
-      super("the other node does not have this node's secret (memdi.cluster.secret-file)");
-    }
-  }
-
-  static SSLContext context(ClusterSecret secret) {
+  static SSLContext context(byte[] privateKey) {
     try {
-      KeyPair keys = keys(secret.key());
+      KeyPair keys = keys(privateKey);
       SSLContext context = SSLContext.getInstance(TlsContexts.NEWEST);
       context.init(keyManagers(keys), new TrustManager[] {new SecretTls(keys.getPublic())}, null);
       return context;
@@ -84,7 +75,7 @@ final class SecretTls implements X509TrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
     if (!Arrays.equals(chain[0].getPublicKey().getEncoded(), own.getEncoded())) {
-      throw new OtherKeyException();
+      throw new CertificateException("the other node does not have this node's secret");
     }
   }
 

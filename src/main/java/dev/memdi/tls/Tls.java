@@ -54,7 +54,8 @@ public final class Tls implements Extension {
         settings.isOn()
             ? Optional.of(Certificates.read(all, InstantSource.system()))
             : Optional.empty();
-    this.ofSecret = ClusterSecret.of(system.settings().config()).map(SecretTls::context);
+    this.ofSecret =
+        ClusterSecret.of(system.settings().config()).map(it -> SecretTls.context(it.key()));
     certificates.ifPresent(files -> scheduleReload(system, files, settings.reloadEvery()));
     if (isOn()) {
       BoringSsl.UNAVAILABLE.ifPresent(why ->

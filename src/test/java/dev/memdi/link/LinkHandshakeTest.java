@@ -107,14 +107,16 @@ class LinkHandshakeTest {
 
   /** Anybody can listen at the port of a dead node, and gets the token from the next attempt. */
   @ParameterizedTest
-  @CsvSource({"right, true", "wrong, false", "'', false"})
+  @CsvSource({"right, true", "wrong, false"})
   void onlyTheAnswerOfTheOfferOpensALink(String answer, boolean opens) {
     Hello hello = new Hello(a, b, Bytes.utf8("token"));
     connecting
         .pipeline()
         .addLast(new LinkHandshake.Client(connector(), hello, Bytes.utf8("right")));
-    connecting.writeInbound(
-        Unpooled.buffer().writeInt(MAGIC).writeBytes(Bytes.utf8(answer).array()));
+    connecting.writeInbound(Unpooled.buffer().writeInt(MAGIC));
+    assertThat(connecting.isOpen()).isTrue();
+    assertThat(connecting.pipeline().get(Link.class)).isNull();
+    connecting.writeInbound(Unpooled.wrappedBuffer(Bytes.utf8(answer).array()));
     assertThat(links.receiveMessage())
         .isInstanceOf(opens ? PeerLinks.Opened.class : PeerLinks.Closed.class);
     assertThat(connecting.isOpen()).isEqualTo(opens);

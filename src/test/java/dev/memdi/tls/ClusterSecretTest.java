@@ -62,9 +62,9 @@ class ClusterSecretTest {
 
   @Test
   void nodeAcceptsOnlyAPeerWithItsSecret() throws Exception {
-    SSLContext node = SecretTls.context(new ClusterSecret(SECRET));
-    SSLContext other = SecretTls.context(new ClusterSecret(SECRET.replace('a', 'b')));
-    assertThat(accepts(node, SecretTls.context(new ClusterSecret(SECRET)))).isTrue();
+    SSLContext node = SecretTls.context(new ClusterSecret(SECRET).key());
+    SSLContext other = SecretTls.context(new ClusterSecret(SECRET.replace('a', 'b')).key());
+    assertThat(accepts(node, SecretTls.context(new ClusterSecret(SECRET).key()))).isTrue();
     assertThat(accepts(node, other)).isFalse();
   }
 
@@ -77,8 +77,8 @@ class ClusterSecretTest {
     withoutKey.init(null, trust, null);
     SSLContext otherKey = SSLContext.getInstance("TLS");
     otherKey.init(SecretTls.keyManagers(SecretTls.keys(new byte[32])), trust, null);
-    assertThat(accepts(SecretTls.context(secret), withoutKey)).isFalse();
-    assertThat(accepts(SecretTls.context(secret), otherKey)).isFalse();
+    assertThat(accepts(SecretTls.context(secret.key()), withoutKey)).isFalse();
+    assertThat(accepts(SecretTls.context(secret.key()), otherKey)).isFalse();
   }
 
   private static boolean accepts(SSLContext node, SSLContext peer) {

@@ -142,7 +142,9 @@ final class KnownPeers {
     if (node.stage() == Handshake.Stage.REFUSED) {
       return Trust.REFUSED;
     }
-    if (node.holdsData() && new Strangers(rivals).refusal(own, node).isPresent()) {
+    // No directory records the nodes without data, so those that ran before this one may stay.
+    boolean isJudged = node.holdsData() || node.started() > own.started();
+    if (isJudged && new Strangers(rivals).refusal(own, node).isPresent()) {
       return Trust.STRANGER;
     }
     // Until one of the two has the other's ID, it might carry data from one cluster to another.

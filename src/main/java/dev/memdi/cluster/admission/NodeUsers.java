@@ -11,8 +11,6 @@ public record NodeUsers(Own own, boolean refusesStrangers) {
   /** memdi 0.6.0 does not say. */
   public static final NodeUsers UNKNOWN = new NodeUsers(Own.UNKNOWN, false);
 
-  private static final String LINE = "users";
-
   /** What the node's own configuration asks of clients. */
   public enum Own {
     UNKNOWN,
@@ -24,18 +22,13 @@ public record NodeUsers(Own own, boolean refusesStrangers) {
   }
 
   String line() {
-    return own == Own.UNKNOWN ? "" : "%s %s %s\n".formatted(LINE, own, refusesStrangers);
+    return own == Own.UNKNOWN ? "" : "users %s %s\n".formatted(own, refusesStrangers);
   }
 
   static NodeUsers parse(String handshake) {
-    return handshake
-        .lines()
-        .map(line -> line.split(" ", -1))
-        .filter(words -> words.length >= 3 && words[0].equals(LINE))
-        .flatMap(words ->
-            Arrays.stream(Own.values())
-                .filter(own -> own.name().equals(words[1]))
-                .map(own -> new NodeUsers(own, Boolean.parseBoolean(words[2]))))
+    return Arrays.stream(Own.values())
+        .filter(own -> handshake.contains("\nusers " + own + " "))
+        .map(own -> new NodeUsers(own, handshake.contains("\nusers " + own + " true")))
         .findFirst()
         .orElse(UNKNOWN);
   }

@@ -1,6 +1,7 @@
 package dev.memdi.cluster.admission;
 
 import dev.memdi.cluster.admission.NodeUsers.Own;
+import dev.memdi.config.SecretSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -34,10 +35,9 @@ record Strangers(List<Handshake> witnesses) {
     return isKnown(member, known -> known.knowsName(node.name()))
         ? Optional.empty()
         : Optional.of(
-            "the cluster has users, but no secret that it could prove. To add nodes, give all the same"
-                + " MEMDI_CLUSTER_SECRET, and restart them at once with"
-                + " memdi.cluster.authentication = on. Until then, a new node can only replace one"
-                + " of the same name");
+            "the cluster has users but no secret that it could prove, so a new node can only"
+                + " replace one of the same name. To add nodes, "
+                + SecretSettings.SWITCH_OVER);
   }
 
   private boolean isKnown(Handshake member, Predicate<Identity> knows) {

@@ -5,9 +5,11 @@ import dev.memdi.access.Access;
 import dev.memdi.access.OpenPorts;
 import dev.memdi.api.Finding;
 import dev.memdi.cluster.admission.NodeUsers;
+import dev.memdi.cluster.admission.NodeUsers.Own;
 import dev.memdi.config.AccessSettings;
-import dev.memdi.config.SecretSettings.Authentication;
+import dev.memdi.config.SecretSettings;
 import dev.memdi.config.Settings;
+import dev.memdi.node.storage.SecretMark;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,6 +19,11 @@ import java.util.Optional;
  * @param config of its actor system
  */
 public record NodeProof(Config config, Settings settings) {
+  /** Certificates count too, so that a node does not open its cluster when they are removed. */
+  public void markDirectory() {
+    SecretMark.write(settings, NodeConfig.hasTls(config));
+  }
+
   /** For the log of a start. The node checks its client ports itself. */
   public Optional<String> warning() {
     return NodeConfig.hasTls(config) || isOnLoopback()
@@ -34,18 +41,15 @@ public record NodeProof(Config config, Settings settings) {
         : List.of(
             new Finding(
                 Finding.Kind.NO_SECRET,
-                "has users, but asks other nodes for no secret: once all nodes have this release,"
-                    + " stop them all, and start them with the same MEMDI_CLUSTER_SECRET and"
-                    + " memdi.cluster.authentication = on"));
+                "has users, but asks other nodes for no secret: once all nodes have this release, "
+                    + SecretSettings.SWITCH_OVER));
   }
 
   /** For the handshakes of admission. */
   public NodeUsers users(Access access) {
-    NodeUsers.Own withoutFile =
-        admitsNoAnonymous() ? NodeUsers.Own.ANY_USER : NodeUsers.Own.NOTHING;
-    boolean hasFile = !settings.access().file().isEmpty();
+    Own withoutFile = admitsNoAnonymous() ? Own.ANY_USER : Own.NOTHING;
     return new NodeUsers(
-        hasFile ? NodeUsers.Own.FILE : withoutFile,
+        settings.access().file().isEmpty() ? withoutFile : Own.FILE,
         !NodeConfig.hasTls(config) && hasUsers(access) && !isOff());
   }
 
@@ -58,7 +62,7 @@ public record NodeProof(Config config, Settings settings) {
   }
 
   private boolean isOff() {
-    return settings.secret().authentication() == Authentication.OFF;
+    return settings.secret().authentication() == SecretSettings.Authentication.OFF;
   }
 
   private boolean isOnLoopback() {

@@ -1,6 +1,9 @@
 package dev.memdi.node.startup;
 
+import static dev.memdi.config.SecretSettings.GIVE_SECRET;
+
 import com.typesafe.config.Config;
+import dev.memdi.access.Secrets;
 import dev.memdi.access.UserFileLock;
 import dev.memdi.config.DurableFile;
 import dev.memdi.config.InvalidConfigException;
@@ -17,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -24,9 +28,9 @@ import org.slf4j.LoggerFactory;
  * count, so nothing on the network can turn the proof off.
  */
 record SecretChoice(Settings settings, Map<String, String> environment) {
+  private static final Logger LOG = LoggerFactory.getLogger(SecretChoice.class);
   private static final String NAME = "cluster-secret";
-  private static final String GIVE_SECRET =
-      "set " + ClusterSecret.VARIABLE + " or memdi.cluster.secret-file, the same on all nodes";
+  private static final String AT_RANDOM = "at random: copy it to the other nodes";
 
   /**
    * Returns the configuration of an actor system that proves the secret; empty if it proves none.
@@ -41,73 +45,52 @@ record SecretChoice(Settings settings, Map<String, String> environment) {
         || (mode == Authentication.AUTO && past == SecretMark.Past.WITHOUT_SECRET)) {
       return Optional.empty();
     }
-    Optional<Path> file = Optional.empty();
-    if (environment.getOrDefault(ClusterSecret.VARIABLE, "").isEmpty()) {
-      file = places().filter(Files::exists).findFirst();
-      if (file.isEmpty()) {
-        return withoutSecret(past)
-            .map(missing -> {
-              if (creates) {
-                create(missing);
-              }
-              return ClusterSecret.readFrom(Optional.of(missing), config);
-            });
-      }
+    boolean isInVariable = !environment.getOrDefault(ClusterSecret.VARIABLE, "").isEmpty();
+    Optional<Path> file = isInVariable ? Optional.empty() : existing();
+    if (isInVariable || file.isPresent()) {
+      var _ = ClusterSecret.read(file, environment);
+      return Optional.of(ClusterSecret.readFrom(file, config));
     }
-    var _ = ClusterSecret.read(file, environment);
-    return Optional.of(ClusterSecret.readFrom(file, config));
-  }
-
-  /** Returns the file to create; empty if the node may run without a secret. */
-  private Optional<Path> withoutSecret(SecretMark.Past past) {
     if (past == SecretMark.Past.WITH_SECRET) {
       throw refusal(
-          "this node has run with the cluster's secret, which is missing now: "
-              + GIVE_SECRET
-              + ". To trust the network instead, set memdi.cluster.authentication = off on all");
+          "this node has run with a certificate or the cluster's secret, which is missing now (to"
+              + " trust the network instead, set memdi.cluster.authentication = off on all nodes)");
     }
-    if (path(settings.access().file())
-        .filter(users -> Files.exists(users) || settings.access().createAdmin())
-        .isPresent()) {
-      return Optional.of(
-          ownPlaces()
-              .filter(SecretChoice::canCreate)
-              .findFirst()
-              .orElseThrow(() ->
-                  refusal(
-                      "a node with users needs the cluster's secret, and this one can't create %s: %s"
-                          .formatted(ownPlaces().findFirst().orElseThrow(), GIVE_SECRET))));
+    Optional<Path> users = path(settings.access().file());
+    if (users.isEmpty() && !settings.secret().file().isEmpty()) {
+      throw refusal(settings.secret().file() + ": there is no such file");
     }
-    if (!settings.access().file().isEmpty()) {
-      return Optional.empty(); // it does not start without its users
+    if (users.isEmpty() && mode == Authentication.ON) {
+      throw refusal("memdi.cluster.authentication = on needs a secret");
     }
-    if (!settings.secret().file().isEmpty()) {
-      throw refusal(
-          "memdi.cluster.secret-file = %s: there is no such file; copy it from another node"
-              .formatted(settings.secret().file()));
+    if (users.filter(it -> Files.exists(it) || settings.access().createAdmin()).isEmpty()) {
+      return Optional.empty(); // it has no users, or does not start because they are missing
     }
-    if (settings.secret().authentication() == Authentication.ON) {
-      throw refusal("memdi.cluster.authentication = on needs a secret: " + GIVE_SECRET);
+    Optional<Path> missing = places().stream().filter(SecretChoice::canCreate).findFirst();
+    if (missing.isEmpty()) {
+      throw refusal("a node with users needs a secret, and can't create one in " + places());
     }
-    return Optional.empty();
+    if (creates) {
+      create(missing.get());
+    }
+    return Optional.of(ClusterSecret.readFrom(missing, config));
   }
 
-  private Stream<Path> places() {
-    return settings.secret().file().isEmpty()
-        ? Stream.concat(
-            ownPlaces(),
-            data().map(data -> data.resolveSibling(NAME)).filter(SecretChoice::isOwn).stream())
-        : ownPlaces();
+  private Optional<Path> existing() {
+    Optional<Path> besideData = data().map(data -> data.resolveSibling(NAME));
+    return places().stream()
+        .filter(Files::exists)
+        .findFirst()
+        .or(() -> besideData.filter(file -> settings.secret().file().isEmpty() && isOwn(file)));
   }
 
   /** The data directory serves if the users are in a directory that is read-only. */
-  private Stream<Path> ownPlaces() {
+  private List<Path> places() {
+    Optional<Path> besideUsers = path(settings.access().file()).map(it -> it.resolveSibling(NAME));
+    Stream<Path> inData = data().map(data -> data.resolve(NAME)).stream();
     return path(settings.secret().file())
-        .map(Stream::of)
-        .orElseGet(() ->
-            Stream.concat(
-                path(settings.access().file()).map(users -> users.resolveSibling(NAME)).stream(),
-                data().map(data -> data.resolve(NAME)).stream()));
+        .map(List::of)
+        .orElseGet(() -> Stream.concat(besideUsers.stream(), inData).toList());
   }
 
   private Optional<Path> data() {
@@ -122,19 +105,14 @@ record SecretChoice(Settings settings, Map<String, String> environment) {
 
   /** Beside a data directory, as in {@code /tmp}, another user could have planted a secret. */
   private static boolean isOwn(Path file) {
+    Path process = Path.of("/proc/self"); // user.name is "?" for a container's user without a name
     try {
-      return Files.getOwner(file).getName().equals(processUser());
+      return Files.exists(process)
+          ? Files.getOwner(file).equals(Files.getOwner(process))
+          : Files.getOwner(file).getName().equals(System.getProperty("user.name"));
     } catch (IOException e) {
       return false;
     }
-  }
-
-  /** A user without a name, as in a container, owns files by its number, and Java calls it "?". */
-  private static String processUser() throws IOException {
-    Path process = Path.of("/proc/self");
-    return Files.exists(process)
-        ? Files.getOwner(process).getName()
-        : System.getProperty("user.name");
   }
 
   private static boolean canCreate(Path file) {
@@ -149,24 +127,18 @@ record SecretChoice(Settings settings, Map<String, String> environment) {
       DurableFile.createPrivateDirectory(Objects.requireNonNull(file.getParent()));
       try (var _ = UserFileLock.of(file, Duration.ofSeconds(30))) {
         if (!Files.exists(file)) {
-          ClusterSecret secret = ofAdmin.map(ClusterSecret::new).orElseGet(ClusterSecret::random);
+          ClusterSecret secret = new ClusterSecret(ofAdmin.orElseGet(Secrets::generate));
           DurableFile.replace(file, secret.derivedText() + "\n");
-          LoggerFactory.getLogger(SecretChoice.class)
-              .info(
-                  "created the cluster's secret in {}, {}",
-                  file,
-                  ofAdmin.isPresent()
-                      ? "from " + InitialAccess.SECRET
-                      : "at random: copy it to the other nodes");
+          String how = ofAdmin.isPresent() ? "from " + InitialAccess.SECRET : AT_RANDOM;
+          LOG.info("created the cluster's secret in {}, {}", file, how);
         }
       }
     } catch (IOException e) {
-      throw refusal(
-          "can't create the cluster's secret in %s (%s): %s".formatted(file, e, GIVE_SECRET));
+      throw refusal("can't create the cluster's secret in %s (%s)".formatted(file, e));
     }
   }
 
   private static InvalidConfigException refusal(String why) {
-    return new InvalidConfigException(List.of(why));
+    return new InvalidConfigException(List.of(why + ": " + GIVE_SECRET));
   }
 }

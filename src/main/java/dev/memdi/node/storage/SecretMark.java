@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A file in the data directory of a node that last ran with the cluster's secret. */
+/** A file in the data directory of a node that last ran with a secret or certificates. */
 public final class SecretMark {
   private static final String NAME = "had-secret";
 

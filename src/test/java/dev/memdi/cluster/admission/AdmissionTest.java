@@ -255,6 +255,23 @@ class AdmissionTest {
     assertThat(lost.admission.refusal().orElseThrow()).contains("memdi.access.file");
   }
 
+  /**
+   * It may have the cluster's ID from a member without a file, and then does not stop by itself.
+   */
+  @Test
+  void nodeWithoutDataAndUsersIsExcludedUnlessItRanBeforeTheMember() {
+    List<Node> three = clusterWith(FILE);
+    Node edge = new Node("edge");
+    edge.holdsData = false;
+    edge.disk = Identity.NONE.inCluster(three.getFirst().disk.cluster());
+    edge.start();
+    settle();
+    assertThat(three).allMatch(node -> node.trusts(edge) == Trust.STRANGER);
+
+    three.forEach(Node::start);
+    assertAllWorkTogether();
+  }
+
   @Test
   void membersRestartAndAreReplaced() {
     List<Node> three = clusterWith(PASSWORD);

@@ -116,6 +116,16 @@ class SecretChoiceTest {
   }
 
   @Test
+  void directoryThatRanWithCertificatesDoesNotOpenWithoutThem() throws IOException {
+    hasRun(false);
+    Config withTls = ConfigFactory.parseString("pekko.remote.artery.transport = tls-tcp");
+    new NodeProof(withTls, settings()).markDirectory();
+    assertThatThrownBy(() -> choose(true)).hasMessageContaining("which is missing now");
+    environment.put(ClusterSecret.VARIABLE, SECRET);
+    assertThat(choose(true)).isPresent();
+  }
+
+  @Test
   void secretThatWasAskedForMustBeThere() {
     given.put("memdi.cluster.authentication", "on");
     assertThatThrownBy(() -> choose(true)).hasMessageContaining("needs a secret");
