@@ -1,15 +1,22 @@
 package dev.memdi.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.memdi.testing.Await;
+import io.netty.channel.epoll.Epoll;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,36 +69,71 @@ class PoppedJobsIT {
     }
   }
 
-  /** Workers in step repeat a whole round if the kill meets its receipt, so it comes after that. */
-  @ParameterizedTest(name = "jobs of {0} ms, {1} ms apart, killed: {2}")
-  @CsvSource({"1000, 40, true, 3", "1000, 0, true, 3", "5, 0, true, 100", "5, 0, false, 0"})
-  void noJobIsLostAndFewAreRepeated(int jobMillis, int apartMillis, boolean kills, int repeats)
-      throws Exception {
-    Node leader = CLUSTER.awaitLeader(0, CLUSTER.nodes());
-    Node witness = CLUSTER.without(leader).getFirst();
-    fill(leader, JOBS);
-    IntStream.range(0, 25).forEach(i -> work(leader, i * apartMillis, jobMillis));
-    Await.that("three rounds", () -> done.size() >= 75);
-    Thread.sleep(ThreadLocalRandom.current().nextInt(100, 500));
+  /** Pops a job whose reply stays in the node's socket, so its ticket stays open. */
+  private static Socket popWithoutReading(Node node) throws IOException {
+    Socket deaf = new Socket();
+    deaf.setReceiveBufferSize(1024);
+    deaf.connect(new InetSocketAddress("127.0.0.1", node.respPort()));
+    try (Jedis redis = connect(node)) {
+      redis.lpush("stuck", "x".repeat(20_000));
+      deaf.getOutputStream().write("LPOP stuck\r\n".getBytes(StandardCharsets.UTF_8));
+      Await.that("the pop", () -> !redis.exists("stuck"));
+    }
+    return deaf;
+  }
 
-    if (kills) {
+  /**
+   * Only the jobs of the last few commits may repeat, and those that wait for a shared receipt. At
+   * 25 jobs a second, that is at most three if a commit takes up to 30 ms. The test counts commits,
+   * since their duration depends on the machine.
+   */
+  @ParameterizedTest(name = "jobs of {0} ms, {1} ms apart")
+  @CsvSource({"1000, 40, 0", "1000, 0, 0", "5, 0, 15"})
+  void killLosesNoJobAndRepeatsOnlyTheLast(int jobMillis, int apartMillis, int waitingToShare)
+      throws Exception {
+    assumeTrue(Epoll.isAvailable(), "only epoll tells what is acknowledged");
+    Node leader = CLUSTER.awaitLeader(0, CLUSTER.nodes());
+    fill(leader, JOBS);
+    List<String> earlier;
+    try (Socket _ = popWithoutReading(leader);
+        Jedis redis = connect(leader)) {
+      IntStream.range(0, 25).forEach(i -> work(leader, i * apartMillis, jobMillis));
+      Await.that("three rounds", () -> done.size() >= 75);
+      earlier = List.copyOf(done);
+      IntStream.range(0, 4).forEach(_ -> redis.incr("commits"));
       leader.kill();
-    } else {
-      leader.terminate();
     }
     awaitWorkers();
-    leader.awaitEnd();
     leader.start();
+    CLUSTER.awaitWhole();
 
-    try (Jedis redis = connect(witness)) {
-      // A pop that nobody confirms returns after six seconds with a leader.
-      CLUSTER.awaitWhole();
-      redis.brpop(7, "none");
+    try (Jedis redis = connect(CLUSTER.without(leader).getFirst())) {
+      Await.that("the oldest open pop, which returns last", () -> redis.del("stuck") == 1);
+      List<String> left = redis.lrange("jobs", 0, -1);
+      done.addAll(left);
+      System.out.printf("jobs of %d ms: %d repeated%n", jobMillis, done.size() - JOBS);
+      assertThat(Set.copyOf(done).size()).as("no job is lost").isEqualTo(JOBS);
+      assertThat(left).filteredOn(earlier::contains).hasSizeLessThanOrEqualTo(waitingToShare);
+    }
+  }
+
+  @Test
+  void orderlyStopLosesAndRepeatsNoJob() throws Exception {
+    Node leader = CLUSTER.awaitLeader(0, CLUSTER.nodes());
+    fill(leader, JOBS);
+    IntStream.range(0, 25).forEach(_ -> work(leader, 0, 5));
+    Await.that("three rounds", () -> done.size() >= 75);
+
+    leader.terminate();
+    awaitWorkers();
+    leader.start();
+    CLUSTER.awaitWhole();
+
+    try (Jedis redis = connect(CLUSTER.without(leader).getFirst())) {
+      redis.brpop(7, "none"); // a pop that nobody has confirmed would return within six seconds
       done.addAll(redis.lrange("jobs", 0, -1));
     }
-    System.out.printf("jobs of %d ms: %d repeated%n", jobMillis, done.size() - JOBS);
-    assertThat(done.stream().distinct().count()).as("no job is lost").isEqualTo(JOBS);
-    assertThat(done.size() - JOBS).as("repeated jobs").isLessThanOrEqualTo(repeats);
+    assertThat(done.size()).isEqualTo(Set.copyOf(done).size()).isEqualTo(JOBS);
   }
 
   @ParameterizedTest(name = "{0} workers")
