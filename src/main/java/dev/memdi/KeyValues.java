@@ -250,8 +250,7 @@ public final class KeyValues {
   }
 
   /**
-   * Sets several keys, all or none, unless the keyspace is leaderless. Like a {@link #batch}, it
-   * may overtake unfinished writes of these keys, or be overtaken. A bulk load is faster with
+   * Sets several keys, all or none, unless the keyspace is leaderless. A bulk load is faster with
    * {@link Operation.SetMany}.
    */
   public CompletionStage<Void> setAll(Map<Key, Bytes> values) {

@@ -34,6 +34,7 @@ import dev.memdi.node.catalog.CatalogActors;
 import dev.memdi.node.embedded.EmbeddedBackend;
 import dev.memdi.node.embedded.GatewayConnector;
 import dev.memdi.node.embedded.PendingWatchPolls;
+import dev.memdi.node.embedded.WriteOrder;
 import dev.memdi.node.engine.DiskGuard;
 import dev.memdi.node.engine.NodeEngines;
 import dev.memdi.node.partition.LeaderlessMeters;
@@ -73,6 +74,7 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
@@ -109,6 +111,7 @@ public final class Memdi implements Extension {
   private final NodeId id;
   private final Routers routers;
   private final PendingWatchPolls questions;
+  private final Map<String, WriteOrder> writeOrders = new ConcurrentHashMap<>(); // by keyspace
   private final RedisConnections redis;
   private final Queue<RespEdge> respWithoutPort = new ConcurrentLinkedQueue<>(); // at most one
   private final ClusterAdministration administration;
@@ -419,7 +422,9 @@ public final class Memdi implements Extension {
   }
 
   private KeyValues keyValues(Router router) {
-    return new KeyValues(new EmbeddedBackend(live, router, administration, questions, redis));
+    WriteOrder order = writeOrders.computeIfAbsent(router.keyspace().name(), _ -> new WriteOrder());
+    return new KeyValues(
+        new EmbeddedBackend(live, router, administration, questions, redis, order));
   }
 
   /** The routers of all keyspaces, for code that serves clients. */

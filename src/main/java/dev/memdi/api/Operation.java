@@ -216,6 +216,14 @@ public sealed interface Operation {
       return Stream.concat(checks.stream().map(Check::key), changes.stream().map(Change::key))
           .toList();
     }
+
+    /** Whether it has only unconditional sets, like {@code MSET}. */
+    @Internal
+    public boolean onlySets() {
+      return checks.isEmpty()
+          && changes.stream()
+              .allMatch(it -> it instanceof Set set && set.condition() instanceof Condition.Always);
+    }
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Database;
+import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.KeyspaceInfo;
@@ -28,6 +29,7 @@ import dev.memdi.routing.command.CommandSubmission;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -38,7 +40,8 @@ public record EmbeddedBackend(
     Router router,
     ClusterAdministration administration,
     PendingWatchPolls questions,
-    RedisConnections redis)
+    RedisConnections redis,
+    WriteOrder order)
     implements Backend {
   @Override
   public String keyspace() {
@@ -56,7 +59,33 @@ public record EmbeddedBackend(
     Database.refuseSpelled(request.operation())
         .ifPresentOrElse(
             refusal -> whenDone.accept(new Outcome.Refused(refusal)),
-            () -> router.submit(request, whenDone));
+            () -> submitInOrder(request, whenDone));
+  }
+
+  private void submitInOrder(Request request, Consumer<Outcome> whenDone) {
+    int shards = router.shards();
+    if (shards == 1 || !router.hasLeaders() || !(request.operation() instanceof Operation.Write)) {
+      router.submit(request, whenDone);
+      return;
+    }
+    List<Key> keys = request.operation().keys();
+    boolean spansShards =
+        request.operation() instanceof Operation.Batch batch
+            && batch.onlySets()
+            && keys.stream().map(it -> HashSlot.shardOf(HashSlot.of(it), shards)).distinct().count()
+                > 1;
+    long begun = System.nanoTime();
+    order.submit(keys, spansShards, () -> {
+      CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+      var _ = outcome.thenAccept(whenDone);
+      if (request.timeout().minusNanos(System.nanoTime() - begun).isNegative()) {
+        outcome.complete(
+            new Outcome.Refused(new Refusal.Busy("earlier writes of its keys took all its time")));
+      } else {
+        router.submit(request, outcome::complete);
+      }
+      return outcome;
+    });
   }
 
   /** The node's own queues serve the calls that wait, in the order of their arrival. */

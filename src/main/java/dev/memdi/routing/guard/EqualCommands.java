@@ -47,14 +47,6 @@ final class EqualCommands {
     };
   }
 
-  /** Whether it is a batch of unconditional sets, which {@code MSET} is equivalent to as well. */
-  static boolean isMset(Operation operation) {
-    return operation instanceof Operation.Batch(var checks, var changes)
-        && checks.isEmpty()
-        && changes.stream()
-            .allMatch(change -> change instanceof Operation.Set(_, _, _, Condition.Always _));
-  }
-
   private static Stream<String> of(Step step) {
     return switch (step) {
       case Step.Call call -> ofArguments(call.call().words());

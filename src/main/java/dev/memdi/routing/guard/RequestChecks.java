@@ -106,7 +106,7 @@ public final class RequestChecks {
   /** Refuses an operation if the caller may not run the equivalent Redis command. */
   private @Nullable Refusal deniedCommand(PermittedKeys permissions, Operation operation) {
     CommandPermissions commands = permissions.user().grants().commands();
-    if (commands.allowAll() || (commands.allow("mset") && EqualCommands.isMset(operation))) {
+    if (commands.allowAll() || (operation instanceof Operation.Batch batch && commands.allow("mset") && batch.onlySets())) {
       return null;
     }
     String denied =

@@ -19,6 +19,10 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.ArrayList;
+import java.util.concurrent.CompletionStage;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
@@ -101,6 +105,27 @@ class OneMomentTest {
           round ->
               assertThat(stores.get(round % 2).texts().getMany(NAMES).stream().distinct())
                   .hasSize(1));
+    }
+  }
+
+  @Test
+  void embeddedWritesOfAKeyKeepTheirOrderAroundASetAll() {
+    Map<String, String> expected = new HashMap<>();
+    KeyValues store = nodes.cluster().keyValues(1);
+    for (int round = 0; round < ROUNDS; round++) {
+      List<CompletionStage<?>> writes = new ArrayList<>();
+      for (int write = 0; write < 6; write++) {
+        String value = round + "." + write;
+        Map<Key, Bytes> values = new HashMap<>();
+        for (int keys = random.nextBoolean() ? 1 : 8; keys > 0; keys--) {
+          String name = NAMES.get(random.nextInt(8));
+          values.put(Key.utf8(name), Bytes.utf8(value));
+          expected.put(name, value);
+        }
+        writes.add(store.setAll(values));
+      }
+      writes.forEach(write -> write.toCompletableFuture().join());
+      expected.forEach((name, value) -> assertThat(store.texts().get(name)).contains(value));
     }
   }
 
