@@ -146,7 +146,8 @@ class SettingsTest {
                     1000),
                 settings.raft()),
         () ->
-            assertEquals(new StoreSettings(16 << 20, 20_000, Map.of(), Set.of()), settings.store()),
+            assertEquals(
+                new StoreSettings(16 << 20, 20_000, Map.of(), Set.of("default")), settings.store()),
         () ->
             assertEquals(
                 new EngineSettings(256 << 20, new SizeOrShare(0, 10), new TreeMap<>()),

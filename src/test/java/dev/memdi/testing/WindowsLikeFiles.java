@@ -28,8 +28,10 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.nio.file.spi.FileSystemProvider;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.StreamSupport;
 
 /**
  * This machine's files with two limits of Windows: a directory can't be opened, and there are no
@@ -231,8 +233,22 @@ public final class WindowsLikeFiles extends FileSystem {
 
     @Override
     public DirectoryStream<Path> newDirectoryStream(
-        Path directory, DirectoryStream.Filter<? super Path> filter) {
-      throw new UnsupportedOperationException();
+        Path directory, DirectoryStream.Filter<? super Path> filter) throws IOException {
+      DirectoryStream<Path> entries =
+          files.newDirectoryStream(real(directory), entry -> filter.accept(of(entry)));
+      return new DirectoryStream<>() {
+        @Override
+        public Iterator<Path> iterator() {
+          return StreamSupport.stream(entries.spliterator(), false)
+              .map(WindowsLikeFiles::of)
+              .iterator();
+        }
+
+        @Override
+        public void close() throws IOException {
+          entries.close();
+        }
+      };
     }
 
     @Override

@@ -75,17 +75,21 @@ public record EmbeddedBackend(
             && keys.stream().map(it -> HashSlot.shardOf(HashSlot.of(it), shards)).distinct().count()
                 > 1;
     long begun = System.nanoTime();
-    order.submit(keys, spansShards, () -> {
-      CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-      var _ = outcome.thenAccept(whenDone);
-      if (request.timeout().minusNanos(System.nanoTime() - begun).isNegative()) {
-        outcome.complete(
-            new Outcome.Refused(new Refusal.Busy("earlier writes of its keys took all its time")));
-      } else {
-        router.submit(request, outcome::complete);
-      }
-      return outcome;
-    });
+    order.submit(
+        keys,
+        spansShards,
+        () -> {
+          CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+          var _ = outcome.thenAccept(whenDone);
+          if (request.timeout().minusNanos(System.nanoTime() - begun).isNegative()) {
+            outcome.complete(
+                new Outcome.Refused(
+                    new Refusal.Busy("earlier writes of its keys took all its time")));
+          } else {
+            router.submit(request, outcome::complete);
+          }
+          return outcome;
+        });
   }
 
   /** The node's own queues serve the calls that wait, in the order of their arrival. */

@@ -65,6 +65,7 @@ public final class WriteOrder {
   }
 
   private static CompletableFuture<?> all(List<CompletableFuture<?>> futures) {
-    return CompletableFuture.allOf(futures.stream().distinct().toArray(CompletableFuture<?>[]::new));
+    return CompletableFuture.allOf(
+        futures.stream().distinct().toArray(CompletableFuture<?>[]::new));
   }
 }

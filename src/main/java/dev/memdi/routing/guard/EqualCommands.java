@@ -2,7 +2,6 @@ package dev.memdi.routing.guard;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
-import dev.memdi.api.Condition;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Operation;

@@ -106,7 +106,10 @@ public final class RequestChecks {
   /** Refuses an operation if the caller may not run the equivalent Redis command. */
   private @Nullable Refusal deniedCommand(PermittedKeys permissions, Operation operation) {
     CommandPermissions commands = permissions.user().grants().commands();
-    if (commands.allowAll() || (operation instanceof Operation.Batch batch && commands.allow("mset") && batch.onlySets())) {
+    if (commands.allowAll()
+        || (operation instanceof Operation.Batch batch
+            && commands.allow("mset")
+            && batch.onlySets())) {
       return null;
     }
     String denied =
