@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +24,12 @@ import picocli.CommandLine;
 class ConfigPipeTest {
   private final List<Config> started = new ArrayList<>();
   private final StringWriter err = new StringWriter();
+
+  @AfterEach
+  void forgetTheName() {
+    System.clearProperty("memdi.node.name");
+    ConfigFactory.invalidateCaches();
+  }
 
   @Test
   void pipeIsReadLikeAFile(@TempDir Path directory) throws Exception {
