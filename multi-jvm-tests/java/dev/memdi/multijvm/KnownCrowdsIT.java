@@ -140,7 +140,11 @@ class KnownCrowdsIT extends ServingCrowds {
 
   @Test
   void readsOfSeveralShardsAndListsOfKeysAreServed() throws Exception {
-    for (Group readers : List.of(Group.of(200, MGET, 3_200_000), Group.of(60, KEYS, 4_000_000))) {
+    for (Group readers :
+        List.of(
+            Group.of(200, MGET, 3_200_000),
+            Group.of(60, KEYS, 4_000_000),
+            Group.of(60, KEYS, 360_000))) {
       Crowd crowd = Crowd.of(Layout.EIGHT_SHARDS_IN_MEMORY, 60, readers);
       assertAnswers(THREE_NODES, crowd.atOneNode(), readers.clients(), OK);
     }

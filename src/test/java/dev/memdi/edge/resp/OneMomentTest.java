@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class OneMomentTest {
   private static final int ROUNDS = TestProfile.count(50, 3000);
-  private static final int MANY = 101_000;
+  private static final int MANY = 11_000;
   private static final List<String> NAMES = IntStream.range(0, 32).mapToObj(n -> "k" + n).toList();
 
   private static RespNode nodes;

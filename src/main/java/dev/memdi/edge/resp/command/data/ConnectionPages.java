@@ -107,7 +107,7 @@ final class ConnectionPages implements KeyPages {
                         }));
   }
 
-  private void releaseSpace() {
+  void releaseSpace() {
     if (space != null) {
       space.release();
       space = null;

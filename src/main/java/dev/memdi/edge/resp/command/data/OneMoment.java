@@ -27,7 +27,7 @@ final class OneMoment implements Runnable {
   /**
    * Listing more keys would hold up the writers for too long. One shard lists them in pages too.
    */
-  private static final long MAX_LOCKED_KEYS = 100_000;
+  private static final long MAX_LOCKED_KEYS = 10_000;
 
   private final Call call;
   private final ConnectionPages pages;
@@ -73,7 +73,7 @@ final class OneMoment implements Runnable {
       if (after.equals(before) && call.router().keyspace().first() == generation) {
         pages.send(reply);
       } else if (call.size() == 1 && !call.client().router().checks().readsByPattern()) {
-        lock(reply); // the count reads no names
+        lock(); // the count reads no names
       } else {
         lockIfFew(reply);
       }
@@ -84,27 +84,29 @@ final class OneMoment implements Runnable {
     var count = new Operation.Count(Database.key(call.database(), prefix(call)).bytes());
     Consumer<Outcome> next =
         orFail(counted -> {
-          if (((Result.Counted) counted).keys() > MAX_LOCKED_KEYS) {
+          if (((Result.Counted) counted).keys() > Math.max(MAX_LOCKED_KEYS, pages.largestPage())) {
             pages.send(inPages);
           } else {
-            lock(inPages);
+            lock();
           }
         });
     call.client().router().countCandidates(pages.submission(count, next));
   }
 
-  private void lock(ReplyValue inPages) {
-    call.router().submit(pages.submission(command, locked -> end(locked, inPages)));
+  /** Gives up the first list, since the coordinator's reply may need its memory. */
+  private void lock() {
+    pages.releaseSpace();
+    call.router().submit(pages.submission(command, this::end));
   }
 
   /** The keys may also exceed a coordinator's limits. */
-  private void end(Outcome locked, ReplyValue inPages) {
+  private void end(Outcome locked) {
     switch (ExecRouting.ofRead(DataCommands.outcome(locked))) {
       case Outcome.Done(Result.Replied(ReplyValue reply), _)
           when !(reply instanceof ReplyValue.Failure) ->
           pages.send(reply);
       case Outcome.Refused(Refusal why) when !(why instanceof Refusal.TooLarge) -> fail(why);
-      default -> pages.send(inPages);
+      default -> pages.collect(work, pages::send);
     }
   }
 
