@@ -34,7 +34,7 @@ import dev.memdi.node.catalog.CatalogActors;
 import dev.memdi.node.embedded.EmbeddedBackend;
 import dev.memdi.node.embedded.GatewayConnector;
 import dev.memdi.node.embedded.PendingWatchPolls;
-import dev.memdi.node.embedded.WriteOrder;
+import dev.memdi.node.embedded.SetAllOrder;
 import dev.memdi.node.engine.DiskGuard;
 import dev.memdi.node.engine.NodeEngines;
 import dev.memdi.node.partition.LeaderlessMeters;
@@ -111,7 +111,7 @@ public final class Memdi implements Extension {
   private final NodeId id;
   private final Routers routers;
   private final PendingWatchPolls questions;
-  private final Map<String, WriteOrder> writeOrders = new ConcurrentHashMap<>(); // by keyspace
+  private final Map<String, SetAllOrder> setAllOrders = new ConcurrentHashMap<>();
   private final RedisConnections redis;
   private final Queue<RespEdge> respWithoutPort = new ConcurrentLinkedQueue<>(); // at most one
   private final ClusterAdministration administration;
@@ -422,7 +422,7 @@ public final class Memdi implements Extension {
   }
 
   private KeyValues keyValues(Router router) {
-    WriteOrder order = writeOrders.computeIfAbsent(router.keyspace().name(), _ -> new WriteOrder());
+    SetAllOrder order = setAllOrders.computeIfAbsent(router.keyspace().name(), _ -> new SetAllOrder());
     return new KeyValues(
         new EmbeddedBackend(live, router, administration, questions, redis, order));
   }

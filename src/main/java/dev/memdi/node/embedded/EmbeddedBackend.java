@@ -41,7 +41,7 @@ public record EmbeddedBackend(
     ClusterAdministration administration,
     PendingWatchPolls questions,
     RedisConnections redis,
-    WriteOrder order)
+    SetAllOrder order)
     implements Backend {
   @Override
   public String keyspace() {

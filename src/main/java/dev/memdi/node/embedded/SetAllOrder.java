@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps an application's writes of a key in order around a {@code setAll} over several shards. That
  * one goes to a coordinator, and so leaves the order of its shards' sessions. Thread-safe.
  */
-public final class WriteOrder {
+public final class SetAllOrder {
   /** The last unfinished write of each slot that went to its session, which keeps their order. */
   private final AtomicReferenceArray<@Nullable CompletableFuture<?>> inSession =
       new AtomicReferenceArray<>(HashSlot.SLOTS);
