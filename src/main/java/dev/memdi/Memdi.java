@@ -422,7 +422,8 @@ public final class Memdi implements Extension {
   }
 
   private KeyValues keyValues(Router router) {
-    SetAllOrder order = setAllOrders.computeIfAbsent(router.keyspace().name(), _ -> new SetAllOrder());
+    SetAllOrder order =
+        setAllOrders.computeIfAbsent(router.keyspace().name(), _ -> new SetAllOrder());
     return new KeyValues(
         new EmbeddedBackend(live, router, administration, questions, redis, order));
   }
