@@ -44,7 +44,7 @@
     <guava.version>33.8.0-jre</guava.version>
     <protobuf.version>4.37.1</protobuf.version>
     <rocksdb.version>11.14.0</rocksdb.version>
-    <lucene.version>10.6.0</lucene.version>
+    <lucene.version>10.6.1</lucene.version>
     <aws-sdk.version>2.61.5</aws-sdk.version>
     <jspecify.version>1.0.1</jspecify.version>
 
