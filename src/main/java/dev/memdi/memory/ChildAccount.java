@@ -68,7 +68,24 @@ public final class ChildAccount {
     return isOverdrawnBeside(null);
   }
 
-  boolean isOverdrawnBeside(@Nullable Reservation own) {
+  /** Whether the reservation may not grow, since others have used up the limit. Counts that. */
+  public boolean refusesAtLimit(Reservation own) {
+    return refusedIf(used() - own.bytes() >= limit());
+  }
+
+  /** Whether even what can't wait is refused, since others hold far too much. Counts that. */
+  public boolean refusesOverdraft(Reservation own) {
+    return refusedIf(!hasTurn(own) && isOverdrawnBeside(own));
+  }
+
+  private boolean refusedIf(boolean isRefused) {
+    if (isRefused) {
+      refused();
+    }
+    return isRefused;
+  }
+
+  private boolean isOverdrawnBeside(@Nullable Reservation own) {
     Reservation most = largest;
     long others = used() - (own == null ? 0 : own.bytes());
     return others - (most == null || most.equals(own) ? 0 : most.bytes()) > 2 * limit();
@@ -102,12 +119,20 @@ public final class ChildAccount {
     }
   }
 
-  synchronized boolean takeTurn(Reservation reservation) {
+  /** Returns false if another reservation has the turn, or waits for it. */
+  public synchronized boolean takeTurn(Reservation reservation) {
     if (turn == null && waiting.isEmpty()) {
       turn = reservation;
       reservation.ticket = ++tickets;
     }
     return hasTurn(reservation);
+  }
+
+  /** The reservation keeps its memory, but gives up the turn and its place in the queue. */
+  public void endTurn(Reservation reservation) {
+    if (reservation.ticket != 0) {
+      var _ = leave(reservation);
+    }
   }
 
   /** Returns whether the reservation has got its memory, or the turn, without waiting. */

@@ -156,7 +156,7 @@ public final class Intake {
 
   /** Whether the input that it has not paid for must be refused. */
   public boolean isOverdrawn() {
-    return held > advance && !reservation.hasTurn() && isFarOverLimit();
+    return held > advance && !reservation.child().hasTurn(reservation) && isFarOverLimit();
   }
 
   /** All complete requests have ended, so the next one queues behind those of other clients. */
@@ -168,7 +168,9 @@ public final class Intake {
 
   private synchronized void giveBack() {
     advance = 0;
-    reservation.shrinkAndLeave(held);
+    var _ = reservation.stopWaiting();
+    reservation.set(held);
+    reservation.child().endTurn(reservation);
   }
 
   /** It reads no more. Requests in flight keep their memory and turn until {@link #holds} ends. */

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The memory that one thing takes from a {@link ChildAccount}. Whoever holds the thing holds its
- * reservation, and closes it. Thread-safe.
+ * reservation, and closes it. The queue, the turn and refusals are the child's. Thread-safe.
  */
 public final class Reservation {
   // The child's lock guards these. A ticket keeps its place in the queue until the work has ended.
@@ -37,13 +37,6 @@ public final class Reservation {
     }
   }
 
-  /** Like {@link #set}, by a difference. */
-  public void add(long more) {
-    bytes.addAndGet(more);
-    child.resized(this);
-    child.add(more);
-  }
-
   /** Returns by how much it has grown, which the child must add. */
   long raiseTo(long size) {
     long more = Math.max(0, size - bytes.getAndAccumulate(size, Math::max));
@@ -54,7 +47,7 @@ public final class Reservation {
   /** Grows to at least that size, if the child has free memory or this can have the turn. */
   public boolean tryGrowTo(long size) {
     long more = size - bytes();
-    boolean fits = more <= 0 || hasTurn() || child.fits(more) || takeTurn();
+    boolean fits = more <= 0 || child.hasTurn(this) || child.fits(more) || child.takeTurn(this);
     if (fits && more > 0) {
       child.add(raiseTo(size));
     }
@@ -70,31 +63,6 @@ public final class Reservation {
     return tryGrowTo(size) || child.enqueue(this, size, whenGranted);
   }
 
-  /** Whether the others have used up the child. */
-  public boolean isCrowdedOut() {
-    return child.used() - bytes() >= child.limit();
-  }
-
-  /**
-   * Whether memory that can't wait must be refused, since others hold far too much. Counts that.
-   */
-  public boolean isRefused() {
-    boolean refused = !hasTurn() && child.isOverdrawnBeside(this);
-    if (refused) {
-      child.refused();
-    }
-    return refused;
-  }
-
-  /** Returns false if another reservation has the turn, or waits for it. */
-  public boolean takeTurn() {
-    return child.takeTurn(this);
-  }
-
-  public boolean hasTurn() {
-    return child.hasTurn(this);
-  }
-
   boolean isWaiting() {
     return whenGranted != null;
   }
@@ -104,21 +72,10 @@ public final class Reservation {
     return isWaiting() && child.leave(this);
   }
 
-  /** Keeps its memory, but lets another reservation have the turn. */
-  public void endTurn() {
-    shrinkAndLeave(bytes());
-  }
-
   /** Frees all its memory. It can be used again. */
   public void close() {
-    shrinkAndLeave(0);
-  }
-
-  void shrinkAndLeave(long size) {
     var _ = stopWaiting(); // first, so that no grant follows
-    set(size);
-    if (ticket != 0) {
-      var _ = child.leave(this); // last, so that the next turn does not begin beside this memory
-    }
+    set(0);
+    child.endTurn(this); // last, so that the next turn does not begin beside this memory
   }
 }

@@ -114,7 +114,7 @@ final class ReplicaMemory {
         pending.child().fits(COPIES * MemoryAccount.sizeOf(bytes))
             && (free <= 0 || pending.child().used() < free);
     boolean yields = isHuge(bytes) && pending.child().used() > bytes / 2;
-    return !fits && (yields || pending.bytes() > 0 || !pending.takeTurn());
+    return !fits && (yields || pending.bytes() > 0 || !pending.child().takeTurn(pending));
   }
 
   /** Whether a leader may delay a further burst. If not, its edge keeps it and retries. */

@@ -119,7 +119,7 @@ final class WriteAdmission {
       write.rejectTo().tell(new RejectedBurst(shard, write.number(), new Reason.Busy()));
     } else {
       delayed.add(new Delayed(write, now, awaited));
-      memory.delayed.add(MemoryAccount.sizeOf(bytes));
+      memory.delayed.set(memory.delayed.bytes() + MemoryAccount.sizeOf(bytes));
       if (lacksMemoryFor(write)) {
         memory.waited();
       }
@@ -199,7 +199,7 @@ final class WriteAdmission {
         break;
       }
       delayed.remove();
-      memory.delayed.add(-MemoryAccount.sizeOf(bytes));
+      memory.delayed.set(memory.delayed.bytes() - MemoryAccount.sizeOf(bytes));
       isRecovering &= !batcher.takesWrites();
       if (lacksMemory) { // before its edge times out, with an unknown outcome
         movedAt = now;

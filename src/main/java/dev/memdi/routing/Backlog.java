@@ -131,7 +131,7 @@ final class Backlog {
 
   private void enqueue(Entry entry) {
     if (paid.bytes() < paid.child().limit()) {
-      paid.add(OVERHEAD_BYTES);
+      paid.set(paid.bytes() + OVERHEAD_BYTES);
       waiting.add(entry);
     } else if (entry.send().isPresent()) {
       paid.child().refused();
@@ -141,7 +141,7 @@ final class Backlog {
 
   private Entry dequeue() {
     Entry first = waiting.removeFirst();
-    paid.add(-OVERHEAD_BYTES);
+    paid.set(paid.bytes() - OVERHEAD_BYTES);
     return first;
   }
 
@@ -174,7 +174,7 @@ final class Backlog {
         waiting.add(entry);
         continue;
       }
-      paid.add(-OVERHEAD_BYTES);
+      paid.set(paid.bytes() - OVERHEAD_BYTES);
     }
   }
 

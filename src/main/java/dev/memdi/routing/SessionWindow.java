@@ -250,7 +250,7 @@ final class SessionWindow {
   boolean tryAdd(PendingOperation pending) {
     if (isBudgeted(pending)) {
       Reservation paid = memory.account().reserve(Use.REQUESTS);
-      if (paid.isRefused()) {
+      if (paid.child().refusesOverdraft(paid)) {
         return false;
       }
       paid.set(MemoryAccount.sizeOf(pending.bytes()));

@@ -60,7 +60,7 @@ class MemoryAccountTest {
     Reservation oldValues = account.reserve(Use.SNAPSHOTS);
     oldValues.set(account.rules().spare(112 * MIB));
     assertThat(account.awaitsSnapshots()).isFalse();
-    oldValues.add(1);
+    oldValues.set(oldValues.bytes() + 1);
     assertThat(account.awaitsSnapshots()).isTrue();
 
     account.countData(() -> 180 * MIB);
@@ -76,23 +76,24 @@ class MemoryAccountTest {
   void reservationIsCrowdedOutAtTheLimitAndRefusedAboveTwiceTheLimit() {
     Reservation others = account.reserve(Use.SEARCHES);
     Reservation own = account.reserve(Use.SEARCHES);
-    long allowed = own.child().limit();
+    ChildAccount searches = own.child();
+    long allowed = searches.limit();
     own.set(MIB);
 
     others.set(allowed - 1);
-    assertThat(own.isCrowdedOut()).isFalse();
+    assertThat(searches.refusesAtLimit(own)).isFalse();
     others.set(allowed);
-    assertThat(own.isCrowdedOut()).isTrue();
+    assertThat(searches.refusesAtLimit(own)).isTrue();
     others.set(2 * allowed);
-    assertThat(own.isRefused()).isFalse();
-    others.add(1);
-    assertThat(own.isRefused()).isTrue();
-    assertThat(own.child().refusals()).isOne();
+    assertThat(searches.refusesOverdraft(own)).isFalse();
+    others.set(2 * allowed + 1);
+    assertThat(searches.refusesOverdraft(own)).isTrue();
+    assertThat(searches.refusals()).isEqualTo(2);
 
-    assertThat(own.takeTurn()).isTrue();
-    assertThat(own.isRefused()).as("with the turn").isFalse();
-    own.endTurn();
-    assertThat(own.isRefused()).isTrue();
+    assertThat(searches.takeTurn(own)).isTrue();
+    assertThat(searches.refusesOverdraft(own)).as("with the turn").isFalse();
+    searches.endTurn(own);
+    assertThat(searches.refusesOverdraft(own)).isTrue();
   }
 
   @Test
@@ -103,16 +104,16 @@ class MemoryAccountTest {
     other.set(2 * limit);
     assertThat(requests.isOverdrawn()).isFalse();
 
-    other.add(1);
+    other.set(2 * limit + 1);
     assertThat(requests.isOverdrawn()).isTrue();
-    assertThat(largest.isRefused()).as("it is not subtracted twice").isTrue();
+    assertThat(requests.refusesOverdraft(largest)).as("it is not subtracted twice").isTrue();
   }
 
   @Test
   void reservationGrowsBesideTheTurnOnlyIntoFreeMemory() {
     Reservation own = account.reserve(Use.REQUESTS);
     own.set(limit - MIB);
-    assertThat(account.reserve(Use.REQUESTS).takeTurn()).isTrue();
+    assertThat(requests.takeTurn(account.reserve(Use.REQUESTS))).isTrue();
 
     assertThat(own.tryGrowTo(limit)).isTrue();
     assertThat(own.tryGrowTo(limit + 1)).isFalse();
@@ -154,7 +155,7 @@ class MemoryAccountTest {
 
     assertThat(waiting("gone", 1).stopWaiting()).isTrue();
     assertThat(filler.stopWaiting()).isFalse();
-    assertThat(filler.hasTurn()).isTrue();
+    assertThat(requests.hasTurn(filler)).isTrue();
   }
 
   @Test

@@ -17,7 +17,7 @@ class ReplicaMemoryTest {
   @Test
   void delayedBurstsStayWithinTheLimitForRequests() {
     for (int i = 0; i < 1000 && memory.canDelay(MIB); i++) {
-      memory.delayed.add(MemoryAccount.sizeOf(MIB));
+      memory.delayed.set(memory.delayed.bytes() + MemoryAccount.sizeOf(MIB));
     }
 
     long limit = account.child(Use.REQUESTS).limit();
@@ -26,7 +26,7 @@ class ReplicaMemoryTest {
 
   @Test
   void smallBurstsMayWaitWhileOtherRequestsHoldAllMemory() {
-    account.reserve(Use.REQUESTS).add(200 * MIB);
+    account.reserve(Use.REQUESTS).set(200 * MIB);
 
     assertThat(memory.canDelay(MIB / 16)).isTrue();
     assertThat(memory.canDelay(2 * MIB)).isFalse();

@@ -110,7 +110,7 @@ public final class AggregateCursors implements Peers.Service {
 
   private void count(long more) {
     bytes += more;
-    paid.add(more);
+    paid.set(bytes);
   }
 
   private long now() {

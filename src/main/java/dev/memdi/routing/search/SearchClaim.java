@@ -50,12 +50,12 @@ public final class SearchClaim {
     bytes += more;
     boolean isSmall = closed || bytes <= ClientMemory.SMALL;
     paid.set(isSmall ? 0 : bytes);
-    return more <= 0 || isSmall || !paid.isRefused();
+    return more <= 0 || isSmall || !paid.child().refusesOverdraft(paid);
   }
 
-  /** See {@link Reservation#endTurn}. */
+  /** Keeps its memory, but lets another search have the turn. */
   public void endTurn() {
-    paid.endTurn();
+    paid.child().endTurn(paid);
   }
 
   /** The command has its reply. */

@@ -181,11 +181,7 @@ final class GrpcConnection implements Intake.Source {
     calls.add(call);
     countCalls();
     scheduleCheck();
-    boolean fits = calls.size() <= FEW_CALLS || !ofCalls.isCrowdedOut();
-    if (!fits) {
-      ofCalls.child().refused();
-    }
-    return fits;
+    return calls.size() <= FEW_CALLS || !ofCalls.child().refusesAtLimit(ofCalls);
   }
 
   private void countCalls() {

@@ -120,7 +120,7 @@ public final class RespRoute {
       isOver =
           isOver
               || wanted > REPLY_BYTES
-              || (wanted > ClientMemory.SMALL && paid.isRefused())
+              || (wanted > ClientMemory.SMALL && paid.child().refusesOverdraft(paid))
               || (bytes.length > 0 && !queue.offer(ByteString.fromArrayUnsafe(bytes)).isEnqueued());
       if (!isOver) {
         paid.set(wanted);

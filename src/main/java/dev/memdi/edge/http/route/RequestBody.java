@@ -105,10 +105,10 @@ public final class RequestBody {
     return isLent ? Problem.of(MemoryAccount.LENT) : Problem.noCapacity();
   }
 
-  private boolean take(long bytes) {
+  private synchronized boolean take(long bytes) {
     long size = held.addAndGet(bytes);
-    paid.add(Intake.costOf(bytes));
-    return !paid.isRefused() && !backend.memory().guard().refuses(size);
+    paid.set(paid.bytes() + Intake.costOf(bytes));
+    return !paid.child().refusesOverdraft(paid) && !backend.memory().guard().refuses(size);
   }
 
   private boolean takeArrived(int bytes) {
@@ -134,7 +134,7 @@ public final class RequestBody {
   }
 
   /** Releases the memory of the body and its items. */
-  public void giveBack() {
+  public synchronized void giveBack() {
     if (held.getAndSet(0) > 0) {
       paid.close();
     }

@@ -67,8 +67,7 @@ public final class ConnectionMemory {
       return Optional.of(new Refusal.TooLarge("an anonymous client", bytes, MAX_ANONYMOUS));
     } else if (bytes > limit) {
       return Optional.of(new Refusal.TooLarge("the state of the connection", bytes, limit));
-    } else if (paid.isCrowdedOut()) {
-      paid.child().refused();
+    } else if (paid.child().refusesAtLimit(paid)) {
       return Optional.of(FULL);
     }
     return Optional.empty();

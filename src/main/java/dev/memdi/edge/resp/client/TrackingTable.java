@@ -248,7 +248,7 @@ final class TrackingTable {
     if (tracker.keys.putIfAbsent(name, seen) == null) {
       Set<Tracker> all = readers.computeIfAbsent(name, _ -> HashSet.newHashSet(1));
       all.add(tracker);
-      paid.add(bytesOf(name, all.size() == 1));
+      paid.set(paid.bytes() + bytesOf(name, all.size() == 1));
       trim();
     }
   }
@@ -258,13 +258,13 @@ final class TrackingTable {
       Set<Tracker> rest =
           readers.computeIfPresent(
               name, (_, all) -> all.remove(tracker) && all.isEmpty() ? null : all);
-      paid.add(-bytesOf(name, rest == null));
+      paid.set(paid.bytes() - bytesOf(name, rest == null));
     }
   }
 
   /** Changes the memory of the names that are broadcast, and not yet sent. */
   void pay(long bytes) {
-    paid.add(bytes);
+    paid.set(paid.bytes() + bytes);
     unsentBytes += bytes;
   }
 

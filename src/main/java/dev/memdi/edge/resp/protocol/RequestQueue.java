@@ -146,8 +146,7 @@ public final class RequestQueue {
 
   /** Strangers get no place in the queue of users, so their input can't wait. */
   private void dropIfAnonymousAndTooMuch() {
-    if (ofAnonymous.bytes() > 0 && ofAnonymous.isCrowdedOut()) {
-      ofAnonymous.child().refused();
+    if (ofAnonymous.bytes() > 0 && ofAnonymous.child().refusesAtLimit(ofAnonymous)) {
       dropForLackOfMemory();
     }
   }
