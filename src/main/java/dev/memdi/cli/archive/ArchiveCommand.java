@@ -1,7 +1,7 @@
 package dev.memdi.cli.archive;
 
 import dev.memdi.cli.backup.ScratchFile;
-import dev.memdi.cli.client.ClusterCa;
+import dev.memdi.cli.client.ClusterTls;
 import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodesOption;
 import dev.memdi.cli.client.Subcommand;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
       "",
       NodeAuthentication.HELP + " The archiver takes the role operator.",
       "",
-      ClusterCa.HELP
+      ClusterTls.HELP
     },
     footer = {
       "",

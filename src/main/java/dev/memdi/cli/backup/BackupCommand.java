@@ -1,7 +1,7 @@
 package dev.memdi.cli.backup;
 
 import dev.memdi.api.ByteSize;
-import dev.memdi.cli.client.ClusterCa;
+import dev.memdi.cli.client.ClusterTls;
 import dev.memdi.cli.client.CommandEnvironment;
 import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodeClient;
@@ -45,7 +45,7 @@ import picocli.CommandLine.Parameters;
       "",
       NodeAuthentication.HELP + " A backup takes the role operator.",
       "",
-      ClusterCa.HELP
+      ClusterTls.HELP
     },
     footer = {
       "",

@@ -1,7 +1,7 @@
 package dev.memdi.cli.backup;
 
 import dev.memdi.api.Keyspace;
-import dev.memdi.cli.client.ClusterCa;
+import dev.memdi.cli.client.ClusterTls;
 import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodesOption;
@@ -55,7 +55,7 @@ import picocli.CommandLine.Parameters;
       NodeAuthentication.HELP
           + " A restore takes the roles writer and monitor, and operator to create keyspaces.",
       "",
-      ClusterCa.HELP
+      ClusterTls.HELP
     },
     footer = {
       "",

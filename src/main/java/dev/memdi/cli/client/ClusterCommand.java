@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
       "",
       NodeAuthentication.HELP,
       "",
-      ClusterCa.HELP,
+      ClusterTls.HELP,
       "",
       "Exit codes: 0 success, 1 failure, 2 the command line is wrong."
     },

@@ -39,7 +39,7 @@ public final class NodeClient {
 
   private final List<URI> nodes;
   private final NodeAuthentication user;
-  private final ClusterCa ca;
+  private final ClusterTls tls;
   private boolean allDatabases;
   private int readMillis = READ_MILLIS;
   private volatile int current; // the node that was reached last
@@ -47,10 +47,10 @@ public final class NodeClient {
   /**
    * @param nodes of one cluster; the first one that can be reached gets the requests
    */
-  NodeClient(List<URI> nodes, NodeAuthentication user, ClusterCa ca) {
+  NodeClient(List<URI> nodes, NodeAuthentication user, ClusterTls tls) {
     this.nodes = List.copyOf(nodes);
     this.user = user;
-    this.ca = ca;
+    this.tls = tls;
   }
 
   /** The node that was reached last, or else the first one. */
@@ -282,7 +282,7 @@ public final class NodeClient {
       connection.setRequestProperty("Memdi-Databases", "all");
     }
     user.addTo(connection);
-    ca.addTo(connection);
+    tls.addTo(connection);
     connection.connect();
     return connection;
   }
@@ -334,7 +334,7 @@ public final class NodeClient {
     }
     if (problem.startsWith("this port needs TLS")) {
       return "%s, as in --at https://%s, and set %s to the certificate of the cluster's CA; memdi local --secure prints the line to export"
-          .formatted(problem, reached().getAuthority(), ClusterCa.VARIABLE);
+          .formatted(problem, reached().getAuthority(), ClusterTls.CA);
     }
     String detail = field(problem, "detail").orElse(status + " " + problem);
     return field(problem, "type").equals(Optional.of("urn:memdi:denied"))

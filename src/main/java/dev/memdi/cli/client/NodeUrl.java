@@ -81,11 +81,17 @@ public final class NodeUrl {
       case SocketTimeoutException late -> "no answer in time: " + message;
       case SSLException _ when message.contains("unrecognized SSL message") ->
           "this port does not use TLS: name a node's HTTP port with http://";
+      case SSLException _ when message.matches(".*fatal alert: .*(certificate|unknown_ca).*") ->
+          "the node needs a valid client certificate from its CA: set %s and %s (%s)"
+              .formatted(ClusterTls.CERTIFICATE, ClusterTls.KEY, message);
       case SSLException unsure ->
           "no secure connection: %s; set %s to the certificate of the cluster's CA"
-              .formatted(message, ClusterCa.VARIABLE);
+              .formatted(message, ClusterTls.CA);
       case FileNotFoundException none -> "not found: " + message;
       case NodeClient.RefusedException refused -> message;
+      case IOException _ when message.matches("(Error writing|Broken pipe).*") -> // TLS 1.3 refuses late
+          "the node closed the connection; if it needs a client certificate, set %s and %s"
+              .formatted(ClusterTls.CERTIFICATE, ClusterTls.KEY);
       case IOException other ->
           message.equals("Premature EOF") ? "the answer was cut short" : message;
       default -> message;

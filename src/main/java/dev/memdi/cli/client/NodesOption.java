@@ -51,7 +51,7 @@ public final class NodesOption {
     }
 
     public NodeClient client() throws IOException {
-      return new NodeClient(urls, user, ClusterCa.of(environment));
+      return new NodeClient(urls, user, ClusterTls.of(environment));
     }
 
     @Override
@@ -116,7 +116,8 @@ public final class NodesOption {
     if (address.contains("@") || Address.parse(address).isEmpty()) {
       return address;
     }
-    if (!environment().getOrDefault(ClusterCa.VARIABLE, "").isEmpty()) {
+    if (Stream.of(ClusterTls.CA, ClusterTls.CERTIFICATE)
+        .anyMatch(variable -> !environment().getOrDefault(variable, "").isEmpty())) {
       return "https://" + address;
     }
     if (!environment().getOrDefault(NodeAuthentication.SECRET, "").isEmpty()) {

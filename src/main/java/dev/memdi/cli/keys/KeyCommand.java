@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.memdi.api.Bytes;
-import dev.memdi.cli.client.ClusterCa;
+import dev.memdi.cli.client.ClusterTls;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodeClient;
@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
       "",
       NodeAuthentication.HELP,
       "",
-      ClusterCa.HELP,
+      ClusterTls.HELP,
       "",
       "Exit codes: 0 done, 1 certainly not done, 2 the command line is wrong, 3 it may have been"
           + " done."

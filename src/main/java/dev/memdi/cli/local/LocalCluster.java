@@ -1,6 +1,6 @@
 package dev.memdi.cli.local;
 
-import dev.memdi.cli.client.ClusterCa;
+import dev.memdi.cli.client.ClusterTls;
 import dev.memdi.cli.client.NodesOption;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -29,7 +29,7 @@ final class LocalCluster {
   private final PrintWriter out;
   private final String memdi;
   private final Optional<LocalSecurity> security;
-  private final ClusterCa ca;
+  private final ClusterTls tls;
   private final List<Running> running = new ArrayList<>();
   private final BlockingQueue<Running> ended = new LinkedBlockingQueue<>();
   private boolean stopping;
@@ -49,7 +49,7 @@ final class LocalCluster {
     this.out = out;
     this.memdi = memdi;
     this.security = security;
-    this.ca = security.isPresent() ? ClusterCa.in(security.get().ca()) : ClusterCa.SYSTEM;
+    this.tls = security.isPresent() ? security.get().tlsOf(nodes.getFirst().name()) : ClusterTls.SYSTEM;
   }
 
   /**
@@ -105,7 +105,7 @@ final class LocalCluster {
     while (true) {
       List<String> answers = new ArrayList<>();
       waiting.removeIf(node -> {
-        ReadinessProbe readiness = ReadinessProbe.ask(node.url(), ca);
+        ReadinessProbe readiness = ReadinessProbe.ask(node.url(), tls);
         if (!readiness.ready()) {
           answers.add("  %-8s %s".formatted(node.name(), readiness.answer()));
         }

@@ -3,7 +3,7 @@ package dev.memdi.cli.local;
 import com.typesafe.config.ConfigUtil;
 import dev.memdi.access.FirstAdmin;
 import dev.memdi.api.TextFile;
-import dev.memdi.cli.client.ClusterCa;
+import dev.memdi.cli.client.ClusterTls;
 import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.tls.CertificateAuthority;
 import java.io.IOException;
@@ -13,6 +13,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The certificates, the user and the secret of a cluster that {@code memdi local --secure} runs.
@@ -95,7 +96,7 @@ record LocalSecurity(Path directory) {
   String variables() {
     return "%s=%s %s=$(cat %s)"
         .formatted(
-            ClusterCa.VARIABLE,
+            ClusterTls.CA,
             LocalNode.quote(ca().toAbsolutePath().normalize().toString()),
             NodeAuthentication.SECRET,
             LocalNode.quote(secret().toString()));
@@ -105,6 +106,14 @@ record LocalSecurity(Path directory) {
   String description() {
     return "clients need TLS and a user: user %s, secret in %s, CA in %s"
         .formatted(FirstAdmin.NAME, secret(), ca());
+  }
+
+  /** For health checks, which need a certificate if all clients do. */
+  ClusterTls tlsOf(String node) throws IOException {
+    return ClusterTls.in(
+        Optional.of(ca()),
+        Optional.of(directory.resolve(node + ".crt")),
+        Optional.of(directory.resolve(node + ".key")));
   }
 
   /** The options of {@code memdi node}. */

@@ -3,7 +3,7 @@ package dev.memdi.cli.local;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.memdi.admin.json.Endpoint;
-import dev.memdi.cli.client.ClusterCa;
+import dev.memdi.cli.client.ClusterTls;
 import dev.memdi.cli.client.NodeClient;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,14 +16,14 @@ record ReadinessProbe(boolean ready, String answer) {
 
   /** Sends {@code GET /health/ready} to the node at {@code url}. */
   static ReadinessProbe ask(URI url) {
-    return ask(url, ClusterCa.SYSTEM);
+    return ask(url, ClusterTls.SYSTEM);
   }
 
-  static ReadinessProbe ask(URI url, ClusterCa ca) {
+  static ReadinessProbe ask(URI url, ClusterTls tls) {
     try {
       HttpURLConnection connection =
           (HttpURLConnection) url.resolve(Endpoint.READY.path()).toURL().openConnection();
-      ca.addTo(connection);
+      tls.addTo(connection);
       connection.setConnectTimeout(TIMEOUT_MILLIS);
       connection.setReadTimeout(TIMEOUT_MILLIS);
       int status = connection.getResponseCode();

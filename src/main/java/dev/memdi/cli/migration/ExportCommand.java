@@ -3,7 +3,7 @@ package dev.memdi.cli.migration;
 import dev.memdi.api.ByteSize;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
-import dev.memdi.cli.client.ClusterCa;
+import dev.memdi.cli.client.ClusterTls;
 import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.client.NodesOption;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
       "",
       NodeAuthentication.HELP + " An export takes the role operator.",
       "",
-      ClusterCa.HELP
+      ClusterTls.HELP
     },
     footer = {
       "",

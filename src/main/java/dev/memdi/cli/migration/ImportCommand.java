@@ -5,7 +5,7 @@ import static dev.memdi.rdb.PieceCommands.arguments;
 import dev.memdi.admin.json.Endpoint;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
-import dev.memdi.cli.client.ClusterCa;
+import dev.memdi.cli.client.ClusterTls;
 import dev.memdi.cli.client.KeyspaceGrowth;
 import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodeClient;
@@ -50,7 +50,7 @@ import picocli.CommandLine.Parameters;
       "",
       NodeAuthentication.HELP + " An import takes the roles writer and operator.",
       "",
-      ClusterCa.HELP
+      ClusterTls.HELP
     },
     footer = {
       "",

@@ -131,7 +131,7 @@ class NodeAuthenticationTest {
   @Test
   void aWriteThatIsRefusedIsExplainedToo() {
     NodeClient client =
-        new NodeClient(List.of(URI.create(url)), NodeAuthentication.NONE, ClusterCa.SYSTEM);
+        new NodeClient(List.of(URI.create(url)), NodeAuthentication.NONE, ClusterTls.SYSTEM);
     Result.Entry entry =
         new Result.Entry(Key.utf8("k"), Bytes.utf8("v"), new Revision(1), Optional.empty());
     for (List<Result.Entry> entries : List.of(List.of(entry), List.of(entry, entry))) {

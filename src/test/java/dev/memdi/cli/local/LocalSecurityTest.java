@@ -8,7 +8,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.access.Secrets;
 import dev.memdi.access.UserFileEditor;
-import dev.memdi.cli.client.ClusterCa;
+import dev.memdi.cli.client.ClusterTls;
 import dev.memdi.tls.CertificateAuthority;
 import java.io.IOException;
 import java.io.InputStream;
@@ -142,9 +142,9 @@ class LocalSecurityTest {
   void aFileWithoutTheCertificateOfACaIsNamed() throws IOException {
     Path text = Files.writeString(directory.resolve("notes.txt"), "no certificate");
 
-    assertThatThrownBy(() -> ClusterCa.of(Map.of("MEMDI_CA_FILE", text.toString())))
+    assertThatThrownBy(() -> ClusterTls.of(Map.of("MEMDI_CA_FILE", text.toString())))
         .hasMessageContaining("notes.txt: has no certificate");
-    assertThatThrownBy(() -> ClusterCa.of(Map.of("MEMDI_CA_FILE", "missing.pem")))
+    assertThatThrownBy(() -> ClusterTls.of(Map.of("MEMDI_CA_FILE", "missing.pem")))
         .hasMessage("cannot read the file missing.pem (MEMDI_CA_FILE)");
   }
 
@@ -157,8 +157,8 @@ class LocalSecurityTest {
     Path copy = Files.writeString(folder.resolve("copy.crt"), "\uFEFF" + pem);
 
     assertThat(LocalSecurity.in(folder, List.of()).curl()).content().contains("admin:" + secret);
-    assertThatCode(() -> ClusterCa.in(copy)).doesNotThrowAnyException();
+    assertThatCode(() -> ClusterTls.of(Map.of("MEMDI_CA_FILE", copy.toString()))).doesNotThrowAnyException();
     Files.writeString(copy, pem, StandardCharsets.UTF_16);
-    assertThatThrownBy(() -> ClusterCa.in(copy)).hasMessageContaining(copy + ": it is not UTF-8");
+    assertThatThrownBy(() -> ClusterTls.of(Map.of("MEMDI_CA_FILE", copy.toString()))).hasMessageContaining(copy + ": it is not UTF-8");
   }
 }
