@@ -181,6 +181,7 @@ public final class UserRules {
         commands.add(lower);
       }
       case '(' -> throw new IllegalArgumentException("memdi has no selectors: add a second user");
+      case '"' -> throw new IllegalArgumentException("a quote is not closed");
       default -> addGrant(rule);
     }
   }
@@ -256,7 +257,7 @@ public final class UserRules {
     return channels.stream().map("&"::concat).toList();
   }
 
-  private List<String> grantRules() {
+  public List<String> grantRules() {
     return Stream.concat(roles.stream().map(ROLE::concat), grants.stream().map(it -> GRANT + it))
         .toList();
   }

@@ -86,7 +86,9 @@ public final class ClusterTls {
         }
       } catch (IOException e) {
         LoggerFactory.getLogger(ClusterTls.class)
-            .warn("the changed certificates can't be used, so the old ones stay in use: {}", e.getMessage());
+            .warn(
+                "the changed certificates can't be used, so the old ones stay in use: {}",
+                e.getMessage());
       }
       encrypted.setSSLSocketFactory(sockets);
     }

@@ -89,7 +89,8 @@ public final class NodeUrl {
               .formatted(message, ClusterTls.CA);
       case FileNotFoundException none -> "not found: " + message;
       case NodeClient.RefusedException refused -> message;
-      case IOException _ when message.matches("(Error writing|Broken pipe).*") -> // TLS 1.3 refuses late
+      case IOException _
+          when message.matches("(Error writing|Broken pipe).*") -> // TLS 1.3 refuses late
           "the node closed the connection; if it needs a client certificate, set %s and %s"
               .formatted(ClusterTls.CERTIFICATE, ClusterTls.KEY);
       case IOException other ->

@@ -49,7 +49,8 @@ final class LocalCluster {
     this.out = out;
     this.memdi = memdi;
     this.security = security;
-    this.tls = security.isPresent() ? security.get().tlsOf(nodes.getFirst().name()) : ClusterTls.SYSTEM;
+    this.tls =
+        security.isPresent() ? security.get().tlsOf(nodes.getFirst().name()) : ClusterTls.SYSTEM;
   }
 
   /**

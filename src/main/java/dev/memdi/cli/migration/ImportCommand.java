@@ -240,9 +240,11 @@ public final class ImportCommand extends Subcommand {
   private void importSettings(boolean isServer) throws IOException {
     RedisSetup setup;
     if (isServer) {
+      Server server = server(URL.matcher(source));
       setup =
-          RedisSetupQuery.ask(
-              topology(server(URL.matcher(source)), KeyScope.ALL), aclFile.isEmpty());
+          RedisSetupQuery.askMemdi(server, aclFile.isEmpty())
+              .orElseGet(
+                  () -> RedisSetupQuery.ask(topology(server, KeyScope.ALL), aclFile.isEmpty()));
       if (aclFile.isPresent()) {
         RedisConfReader.readAclFile(aclFile.get(), setup);
       }

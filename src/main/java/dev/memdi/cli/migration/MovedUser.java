@@ -1,5 +1,6 @@
 package dev.memdi.cli.migration;
 
+import dev.memdi.access.RuleWords;
 import dev.memdi.access.RuledCommand;
 import dev.memdi.access.UserRules;
 import java.util.ArrayList;
@@ -15,11 +16,11 @@ import java.util.regex.Pattern;
  * @param losses the rules that were left out, and what follows from that
  */
 record MovedUser(String name, UserRules rules, List<String> losses) {
-  /** Not memdi's own rules, such as {@code role=admin}: they give nothing in Redis. */
-  private static final Pattern OF_REDIS =
+  /** The rules of Redis, and those that {@code ACL LIST} of memdi adds. */
+  private static final Pattern KNOWN =
       Pattern.compile(
           "(?i:on|off|nopass|reset(pass|keys|channels)?|all(keys|channels|commands)|nocommands)"
-              + "|[#!][0-9a-f]{64}|(?s:[~%&+-].*)");
+              + "|(?s:([#!~%&+-]|role=|grant=).*)");
 
   /**
    * @throws IllegalArgumentException if memdi does not allow the name
@@ -58,10 +59,8 @@ record MovedUser(String name, UserRules rules, List<String> losses) {
     int count = rules.hashes().size();
     List<String> words = new ArrayList<>(rules.flags());
     words.addAll(rules.permissions());
-    if (!words.contains("nopass")) {
-      words.add(count == 1 ? "(1 password)" : "(%d passwords)".formatted(count));
-    }
-    return String.join(" ", words);
+    String passwords = count == 1 ? " (1 password)" : " (%d passwords)".formatted(count);
+    return RuleWords.line(words) + (words.contains("nopass") ? "" : passwords);
   }
 
   private static final class Translation {
@@ -119,7 +118,7 @@ record MovedUser(String name, UserRules rules, List<String> losses) {
     }
 
     private boolean tryToAdd(String rule) {
-      if (!OF_REDIS.matcher(rule).matches()) {
+      if (!KNOWN.matcher(rule).matches()) {
         return false;
       }
       try {
@@ -138,7 +137,9 @@ record MovedUser(String name, UserRules rules, List<String> losses) {
       }
       losses.addAll(unknown);
       List<String> all = new ArrayList<>(rules.rules());
-      all.remove("-@all"); // each user begins so: ACL LIST says it, and a file may not
+      if (rules.grantRules().isEmpty()) {
+        all.remove("-@all"); // such a user begins so: ACL LIST says it, and a file may not
+      }
       if (!unknown.isEmpty()) {
         all.add("off");
       }

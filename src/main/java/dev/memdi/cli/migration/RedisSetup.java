@@ -2,6 +2,7 @@ package dev.memdi.cli.migration;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.memdi.access.RuleWords;
 import dev.memdi.access.Secrets;
 import dev.memdi.access.UserRules;
 import dev.memdi.api.Bytes;
@@ -77,7 +78,8 @@ final class RedisSetup {
 
   /** Takes the raw words of a line {@code user NAME RULE…}. Returns whether the user is new. */
   boolean addUser(List<String> words) {
-    List<String> rules = words.stream().skip(2).map(this::hashed).toList();
+    List<String> rules =
+        RuleWords.rules(words.subList(2, words.size())).stream().map(this::hashed).toList();
     return users.putIfAbsent(bytes(words.get(1)).utf8(), rules) == null;
   }
 

@@ -1,11 +1,13 @@
 package dev.memdi.cli.migration;
 
+import dev.memdi.access.UserRules;
 import dev.memdi.api.Bytes;
 import dev.memdi.cli.migration.RedisConnection.Server;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -45,6 +47,34 @@ final class RedisSetupQuery {
                     .orElseGet(
                         () -> it.server().ask(redis -> names(redis.call("SENTINEL", "MASTERS"))))));
     return server.ask(redis -> query.read(redis, withUsers));
+  }
+
+  /** The users of the cluster, if the server is a node of memdi. */
+  static Optional<RedisSetup> askMemdi(Server server, boolean withUsers) {
+    try {
+      Map<String, String> info = server.describe();
+      if (!RedisTopology.isMemdi(info)) {
+        return Optional.empty();
+      }
+      RedisSetupQuery query = new RedisSetupQuery();
+      query.setup.sources.add(server.toString());
+      query.setup.warnings.add(
+          "memdi gives only the cluster's users: copy a user file, and see memdi config for settings");
+      if (withUsers) {
+        query.readUsers(server.ask(redis -> redis.callIfAllowed("ACL", "LIST")), info);
+      }
+      // The users of a file lack this flag, and are listed without their passwords and keyspaces.
+      query
+          .setup
+          .users
+          .entrySet()
+          .removeIf(it ->
+              !it.getKey().equals(UserRules.DEFAULT)
+                  && !it.getValue().contains("sanitize-payload"));
+      return Optional.of(query.setup);
+    } catch (IOException _) {
+      return Optional.empty(); // perhaps a Sentinel with another password
+    }
   }
 
   private RedisSetup read(RedisConnection redis, boolean withUsers) throws IOException {

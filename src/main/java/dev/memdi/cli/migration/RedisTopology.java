@@ -72,9 +72,13 @@ record RedisTopology(Map<Server, KeyScope> servers, Optional<Sentinel> sentinel)
     return Stream.of("redis_mode", "server_mode", "mode").anyMatch(it -> mode.equals(info.get(it)));
   }
 
+  static boolean isMemdi(Map<String, String> info) {
+    return info.containsKey("memdi_version") || "memdi".equals(info.get("server"));
+  }
+
   /** A node of memdi may be the target itself. */
   private static void requireRedis(Server server, Map<String, String> info) {
-    if (info.containsKey("memdi_version") || "memdi".equals(info.get("server"))) {
+    if (isMemdi(info)) {
       throw new ImportException(
           server + " is a node of memdi: copy its keys with memdi backup and memdi restore");
     }

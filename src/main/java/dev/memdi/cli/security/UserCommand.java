@@ -1,6 +1,7 @@
 package dev.memdi.cli.security;
 
 import dev.memdi.access.Grant;
+import dev.memdi.access.RuleWords;
 import dev.memdi.access.Secrets;
 import dev.memdi.access.UserFileEditor;
 import dev.memdi.access.UserFileException;
@@ -168,7 +169,7 @@ public final class UserCommand extends CommandGroup {
       @Parameters(paramLabel = "RULE", arity = "1..*", description = "Later rules win.")
           List<String> rules,
       @Mixin NodesOption at) {
-    List<String> hashed = rules.stream().map(Bytes::utf8).map(UserRules::withoutPassword).toList();
+    List<String> hashed = RuleWords.withoutPasswords(rules.stream().map(Bytes::utf8).toList());
     return inCluster(at, users -> report(users.change(name, hashed, Expected.EXISTING)));
   }
 
@@ -258,10 +259,7 @@ public final class UserCommand extends CommandGroup {
     for (UsersJson.Entry user : all.users()) {
       out.printf(
           "%-20s %-8s %-10s %s%n",
-          user.name(),
-          user.source(),
-          String.join(",", user.flags()),
-          String.join(" ", user.rules()));
+          user.name(), user.source(), String.join(",", user.flags()), RuleWords.line(user.rules()));
     }
     out.flush();
     if (all.open()) {

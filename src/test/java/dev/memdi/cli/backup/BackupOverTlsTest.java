@@ -71,14 +71,17 @@ class BackupOverTlsTest {
 
       assertThat(Ended.run(Ended.with(variables, new BackupCommand()), at, file).err())
           .contains(advice);
-      assertThat(Ended.run(Ended.with(variables, new UserCommand()), "set", at, "default", "on").err())
+      assertThat(
+              Ended.run(Ended.with(variables, new UserCommand()), "set", at, "default", "on").err())
           .contains(advice);
 
       variables.put("MEMDI_CERT_FILE", certificates.file("default.crt").toString());
       variables.put("MEMDI_KEY_FILE", certificates.file("default.key").toString());
       assertThat(Ended.run(Ended.with(variables, new BackupCommand()), at, file).code()).isZero();
       assertThat(Ended.run(Ended.with(variables, new RestoreCommand()), at, file).code()).isZero();
-      assertThat(Ended.run(Ended.with(variables, new UserCommand()), "set", at, "default", "on").code())
+      assertThat(
+              Ended.run(Ended.with(variables, new UserCommand()), "set", at, "default", "on")
+                  .code())
           .isZero();
     }
   }

@@ -157,8 +157,10 @@ class LocalSecurityTest {
     Path copy = Files.writeString(folder.resolve("copy.crt"), "\uFEFF" + pem);
 
     assertThat(LocalSecurity.in(folder, List.of()).curl()).content().contains("admin:" + secret);
-    assertThatCode(() -> ClusterTls.of(Map.of("MEMDI_CA_FILE", copy.toString()))).doesNotThrowAnyException();
+    assertThatCode(() -> ClusterTls.of(Map.of("MEMDI_CA_FILE", copy.toString())))
+        .doesNotThrowAnyException();
     Files.writeString(copy, pem, StandardCharsets.UTF_16);
-    assertThatThrownBy(() -> ClusterTls.of(Map.of("MEMDI_CA_FILE", copy.toString()))).hasMessageContaining(copy + ": it is not UTF-8");
+    assertThatThrownBy(() -> ClusterTls.of(Map.of("MEMDI_CA_FILE", copy.toString())))
+        .hasMessageContaining(copy + ": it is not UTF-8");
   }
 }

@@ -210,7 +210,7 @@ class RedisSettingsTest {
             rename-command FLUSHALL s3cret
             user a on >x >y <x %R~r:* &news +@read -keys +select|0 (~b:* +set) -ts.add
             user b on nopass +@all reset on >y +select -select|1
-            user c on >y role=admin
+            user c on >y role=boss
             user d on >y ~* +@all db=1
             user e on >y ~* +@all s3cret
             user f on >y ~* +@all (+get -set

@@ -32,6 +32,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves the settings and users of a real Redis to real nodes. */
 @Timeout(300)
@@ -126,6 +128,30 @@ class SettingsImportTest {
         user idle off >a ~* +@all
         """
             .formatted(hash("only hashed")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void usersOfMemdiAreCopiedFromANodeOrFromItsSavedList(boolean isSaved) throws Exception {
+    try (GuardedCluster old = new GuardedCluster();
+        GuardedCluster next = new GuardedCluster();
+        RawRespClient from = new RawRespClient(old.respPort);
+        RawRespClient to = new RawRespClient(next.respPort)) {
+      from.call("ACL", "SETUSER", "till", "on", ">pw", "grant=read,write default/my  order:");
+      from.call("ACL", "SETUSER", "watch", "on", ">pw", "role=writer", "-@all", "+get", "~a b");
+      assertThat(old.run(new UserCommand(), "add", "ada", "--role=admin").code()).isZero();
+      String list = from.call("ACL", "LIST");
+      String lines = list.substring(1, list.length() - 1).replace(", user ", "\nuser ");
+      Object source = isSaved ? write("users.acl", lines) : "redis://127.0.0.1:" + old.respPort;
+      String settings = to.call("CONFIG", "GET", "*");
+
+      Ended copied = next.run(new ImportCommand(), "--settings", source, "--apply");
+
+      assertThat(copied.code()).as(copied.toString()).isZero();
+      assertThat(to.call("ACL", "LIST")).isEqualTo(list);
+      assertThat(to.call("CONFIG", "GET", "*")).isEqualTo(settings);
+      assertThat(to.call("AUTH", "till", "pw")).isEqualTo("+OK");
+    }
   }
 
   @Test

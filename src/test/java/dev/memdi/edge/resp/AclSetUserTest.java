@@ -1,10 +1,14 @@
 package dev.memdi.edge.resp;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharesClusters;
+import dev.memdi.testing.TestProfile;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -60,6 +64,43 @@ class AclSetUserTest {
             "user shop on sanitize-payload #"
                 + HASH
                 + " ~o:* %R~r:* resetchannels &news.* +@all -@write -client +client|id -set");
+  }
+
+  /** A program splits the line at its spaces, and a person pastes it into a client. */
+  @Test
+  void listedLineMakesTheSameUser() {
+    Random random = new Random(TestProfile.firstSeed());
+    List<String> kinds =
+        List.of("~", "%R~", "%W~", "&", "grant=read,write default/", "grant=subscribe ");
+    List<String> parts =
+        List.of("a", "\u00c3\u00a9", " ", "  ", " >b", " \"", "\\ ", " \\x20", ":");
+    for (int round = 0; round < 40; round++) {
+      List<String> words = new ArrayList<>(List.of("ACL", "SETUSER", "shop", "reset", "on", ">w"));
+      for (int rule = random.nextInt(4); rule >= 0; rule--) {
+        String kind = kinds.get(random.nextInt(kinds.size()));
+        String text = random.ints(3, 0, parts.size()).mapToObj(parts::get).collect(joining());
+        words.add(kind + "k" + text + (kind.startsWith("grant") ? "z" : ""));
+        words.add(List.of("role=reader", "-@all", "+get", "on").get(random.nextInt(4)));
+      }
+      assertThat(admin.call(words.toArray(String[]::new))).isEqualTo("+OK");
+      String listed = admin.call("ACL", "LIST");
+      String rules = listed.substring(listed.indexOf("user shop ") + 10, listed.length() - 1);
+
+      setUser("reset " + rules.replaceAll(" +", " "));
+      assertThat(admin.call("ACL", "LIST")).as("split: %s", words).isEqualTo(listed);
+      admin.write("ACL SETUSER shop reset " + rules + "\r\n");
+      assertThat(admin.read()).isEqualTo("+OK");
+      assertThat(admin.call("ACL", "LIST")).as("pasted: %s", words).isEqualTo(listed);
+    }
+  }
+
+  @Test
+  void quotedPasswordIsHashedAndAnOpenQuoteIsRefused() {
+    setUser("on \">two words\" +ping");
+    assertThat(shop.call("AUTH", "shop", "two words")).isEqualTo("+OK");
+    assertThat(admin.call("ACL", "SETUSER", "shop", "\"~secret", "~*"))
+        .contains("rule 1: a quote is not closed")
+        .doesNotContain("secret");
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.memdi.edge.http.admin;
 
 import dev.memdi.access.Access;
 import dev.memdi.access.Need;
+import dev.memdi.access.RuleWords;
 import dev.memdi.access.User;
 import dev.memdi.access.UserRules;
 import dev.memdi.admin.json.Endpoint;
@@ -74,7 +75,7 @@ public final class UserRoutes {
     List<Bytes> rules =
         fields.list("rules", MAX_RULES, (node, where) -> JsonFields.bytesOf(node, where, "value"));
     fields.end();
-    return rules.stream().map(UserRules::withoutPassword).toList();
+    return RuleWords.withoutPasswords(rules);
   }
 
   private static CompletionStage<HttpResponse> remove(RequestContext context) {

@@ -9,6 +9,7 @@ import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
 import dev.memdi.access.CommandPermissions;
 import dev.memdi.access.Need;
+import dev.memdi.access.RuleWords;
 import dev.memdi.access.User;
 import dev.memdi.access.UserRules;
 import dev.memdi.api.Bytes;
@@ -88,7 +89,7 @@ public final class AclCommands {
 
   private static Plan setUser(Call call) {
     String name = call.text(2);
-    List<String> rules = call.words().stream().skip(3).map(UserRules::withoutPassword).toList();
+    List<String> rules = RuleWords.withoutPasswords(call.words().subList(3, call.size()));
     check(call, name, rules); // before EXEC writes
     return new Plan.Later(whenDone -> change(call, name, rules, whenDone));
   }

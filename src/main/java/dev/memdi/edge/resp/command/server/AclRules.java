@@ -2,11 +2,11 @@ package dev.memdi.edge.resp.command.server;
 
 import dev.memdi.access.Grants;
 import dev.memdi.access.Prefixes;
+import dev.memdi.access.RuleWords;
 import dev.memdi.access.User;
 import dev.memdi.access.UserRules;
 import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
-import dev.memdi.command.Arguments;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -53,7 +53,7 @@ record AclRules(User user, String keyspace, Optional<UserRules> given) {
 
   String commands() {
     if (given.isPresent()) {
-      return String.join(" ", given.get().commandRules());
+      return RuleWords.line(given.get().commandRules());
     }
     Grants grants = user.grants();
     if (grants.isUnlimited()) {
@@ -81,12 +81,12 @@ record AclRules(User user, String keyspace, Optional<UserRules> given) {
     if (grants.allows(Verb.MANAGE)) {
       rules.add("+acl");
     }
-    return String.join(" ", rules);
+    return RuleWords.line(rules);
   }
 
   String keys() {
     if (given.isPresent()) {
-      return String.join(" ", given.get().keyRules());
+      return RuleWords.line(given.get().keyRules());
     }
     Prefixes read = user.grants().keys(Verb.READ, keyspace);
     Prefixes write = user.grants().keys(Verb.WRITE, keyspace);
@@ -96,21 +96,21 @@ record AclRules(User user, String keyspace, Optional<UserRules> given) {
     write.inOrder().stream()
         .filter(prefix -> !read.inOrder().contains(prefix))
         .forEach(prefix -> rules.add((read.contains(prefix) ? "~" : "%W~") + glob(prefix)));
-    return String.join(" ", rules);
+    return RuleWords.line(rules);
   }
 
   String channels() {
     if (given.isPresent()) {
-      return String.join(" ", given.get().channelRules());
+      return RuleWords.line(given.get().channelRules());
     }
     Grants grants = user.grants();
     List<Bytes> all = new ArrayList<>(grants.channels(Verb.PUBLISH).inOrder());
     all.addAll(grants.channels(Verb.SUBSCRIBE).inOrder());
-    return String.join(
-        " ", new Prefixes(all).inOrder().stream().map(prefix -> "&" + glob(prefix)).toList());
+    return RuleWords.line(
+        new Prefixes(all).inOrder().stream().map(prefix -> "&" + glob(prefix)).toList());
   }
 
   private static String glob(Bytes prefix) {
-    return Arguments.latin1(prefix).replaceAll("[\\\\*?\\[]", "\\\\$0") + "*";
+    return prefix.utf8().replaceAll("[\\\\*?\\[]", "\\\\$0") + "*";
   }
 }
