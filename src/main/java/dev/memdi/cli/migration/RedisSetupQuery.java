@@ -59,7 +59,7 @@ final class RedisSetupQuery {
       RedisSetupQuery query = new RedisSetupQuery();
       query.setup.sources.add(server.toString());
       query.setup.warnings.add(
-          "memdi gives only the cluster's users: copy a user file, and see memdi config for settings");
+          "memdi gives only the cluster's users: copy a user file, and list the settings with memdi settings");
       if (withUsers) {
         query.readUsers(server.ask(redis -> redis.callIfAllowed("ACL", "LIST")), info);
       }
