@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -25,6 +26,7 @@ public final class LoadHistory {
   private record Sample(long nanos, List<LoadJson.Node> nodes) {}
 
   private final Deque<Sample> samples = new ArrayDeque<>();
+  private OptionalLong lastTurn = OptionalLong.empty();
 
   /**
    * Takes samples until the system stops. All nodes ask at the same times of the wall clock, since
@@ -37,8 +39,22 @@ public final class LoadHistory {
             .scheduleAtFixedRate(
                 INTERVAL.minusMillis(System.currentTimeMillis() % INTERVAL.toMillis()),
                 INTERVAL,
-                () -> administration.usage().thenAccept(nodes -> add(System.nanoTime(), nodes)),
+                () -> {
+                  if (takesTurn(System.nanoTime())) {
+                    var _ =
+                        administration.usage().thenAccept(nodes -> add(System.nanoTime(), nodes));
+                  }
+                },
                 system.executionContext());
+  }
+
+  /** After a night's pause, the scheduler makes up for thousands of turns at once. */
+  synchronized boolean takesTurn(long nanos) {
+    if (lastTurn.isPresent() && nanos - lastTurn.getAsLong() < INTERVAL.toNanos() / 2) {
+      return false;
+    }
+    lastTurn = OptionalLong.of(nanos);
+    return true;
   }
 
   synchronized void add(long nanos, List<NodeUsage> nodes) {

@@ -7,10 +7,22 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
 import dev.memdi.testing.Usages;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class LoadHistoryTest {
+  @Test
+  void turnsThatAPauseHasMissedAskTheNodesOnce() {
+    LoadHistory paused = new LoadHistory();
+    long morning = Duration.ofHours(8).toNanos();
+
+    assertThat(paused.takesTurn(0)).isTrue();
+    assertThat(LongStream.range(morning, morning + 5_760).filter(paused::takesTurn)).hasSize(1);
+    assertThat(paused.takesTurn(morning + Duration.ofSeconds(5).toNanos())).isTrue();
+  }
+
   @Test
   void historyKeepsTheLastTenMinutesWithoutShards() {
     LoadHistory history = new LoadHistory();
