@@ -5,14 +5,18 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
+import dev.memdi.api.codec.Freeze;
+import dev.memdi.routing.Router;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -22,9 +26,17 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 public final class AdministratorClient implements NodeAdministration {
   private final ActorRef<Administrator.Command> administrator;
+  private final Supplier<List<Router>> keyspaces;
 
+  /** A client whose {@link #health} knows of no freeze. */
   public AdministratorClient(ActorRef<Administrator.Command> administrator) {
+    this(administrator, List::of);
+  }
+
+  public AdministratorClient(
+      ActorRef<Administrator.Command> administrator, Supplier<List<Router>> keyspaces) {
     this.administrator = administrator;
+    this.keyspaces = keyspaces;
   }
 
   @Override
@@ -39,7 +51,16 @@ public final class AdministratorClient implements NodeAdministration {
 
   @Override
   public CompletionStage<ClusterHealth> health(int replicas) {
-    return tell(whenDone -> new Administrator.GetHealth(replicas, whenDone));
+    Map<String, Freeze.State> freezes = new ConcurrentSkipListMap<>();
+    CompletionStage<?> all = CompletableFuture.completedFuture(freezes);
+    for (Router router : keyspaces.get()) {
+      String name = router.keyspace().name();
+      all =
+          all.thenAcceptBoth(
+              router.freezeState(), (_, state) -> state.ifPresent(it -> freezes.put(name, it)));
+    }
+    return all.thenCompose(
+        _ -> tell(whenDone -> new Administrator.GetHealth(replicas, freezes, whenDone)));
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.memdi.api.Findings;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.cluster.StartupGrace;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,6 +55,10 @@ public final class ClusterDiagnosis {
           Finding.Kind.TOO_MANY_CLIENTS,
           Finding.Kind.CERTIFICATE_EXPIRED);
 
+  /** Findings that say why a node is no member, so they come before its silence. */
+  private static final Set<Finding.Kind> OF_OUTSIDERS =
+      EnumSet.of(Finding.Kind.WRONG_DIRECTORY, Finding.Kind.NOT_JOINED, Finding.Kind.OLD_RELEASE);
+
   /**
    * The results of a status query, beyond members and shards.
    *
@@ -62,6 +67,7 @@ public final class ClusterDiagnosis {
    * @param holds whether a node has reported a replica of that shard with data
    * @param keyspaces the names of all keyspaces that clients can use
    * @param leaderless the names of those without leaders
+   * @param freezes whether each keyspace is frozen or paused, as far as that is known
    * @param startsAlone whether the cluster is set up to start with one node
    * @param isNew whether this node has never been in a cluster
    * @param uptime of this node
@@ -73,6 +79,7 @@ public final class ClusterDiagnosis {
       IntFunction<Optional<Keyspace>> keyspaceOf,
       List<String> keyspaces,
       List<String> leaderless,
+      Map<String, Freeze.State> freezes,
       boolean startsAlone,
       boolean isNew,
       Duration uptime) {}
@@ -116,20 +123,30 @@ public final class ClusterDiagnosis {
         silent.add(node.id().name());
       }
     }
+    // the membership drops a node that was stopped, and a dead one once another node joins
+    List<String> members = cluster.nodes().stream().map(node -> node.id().name()).toList();
+    cluster.shards().stream()
+        .flatMap(shard -> shard.replicas().stream())
+        .map(peer -> peer.node().name())
+        .filter(name -> !members.contains(name))
+        .forEach(name -> silent.add(name));
   }
 
   /** Computes the health. Call it only once, since it accumulates problems in this object. */
   public ClusterHealth health() {
     List<Status.Shard> stuck = cluster.shards().stream().filter(s -> !serves(s)).toList();
     addStuck(stuck);
+    evidence.freezes().forEach(this::addFreeze);
+    Predicate<Finding> isUrgent =
+        finding -> !finding.keyspaces().isEmpty() || OF_OUTSIDERS.contains(finding.kind());
     findings.stream()
+        .filter(isUrgent)
         .filter(finding -> finding.kind() != Finding.Kind.NO_LEADER || stuck.isEmpty())
-        .filter(finding -> !finding.keyspaces().isEmpty())
         .forEach(this::add);
     if (!silent.isEmpty()) {
       problems.add(listed(silent) + (silent.size() == 1 ? " does" : " do") + " not answer");
     }
-    findings.stream().filter(finding -> finding.keyspaces().isEmpty()).forEach(this::add);
+    findings.stream().filter(isUrgent.negate()).forEach(this::add);
     findings.forEach(finding -> availability.add(finding.kind().effect(), finding.keyspaces()));
     addMissingNodes();
     addMissingReplicas();
@@ -193,6 +210,27 @@ public final class ClusterDiagnosis {
               keyspace -> availability.add(Finding.Effect.REQUESTS_FAIL, List.of(keyspace.name())),
               availability::addUnknownKeyspace);
     }
+  }
+
+  /** A pause has all keyspaces, and they share its line. */
+  private void addFreeze(String keyspace, Freeze.State state) {
+    if (state == Freeze.State.OPEN) {
+      return;
+    }
+    String problem =
+        switch (state) {
+          case FROZEN -> "keyspace %1$s is frozen (to end that: memdi keyspace thaw %1$s)";
+          case PARTLY_FROZEN ->
+              "only some shards of keyspace %1$s are frozen, and the others accept writes (run"
+                  + " memdi keyspace freeze %1$s or memdi keyspace thaw %1$s)";
+          default -> "clients are paused (to end that early: CLIENT UNPAUSE)";
+        };
+    if (!problems.contains(problem)) {
+      problems.add(problem.formatted(keyspace));
+    }
+    boolean reads = state == Freeze.State.WRITES_PAUSED;
+    availability.add(
+        reads ? Finding.Effect.WRITES_FAIL : Finding.Effect.REQUESTS_FAIL, List.of(keyspace));
   }
 
   /** A node that restarts alone reads no log, so it reports no members. Nor does a new one. */

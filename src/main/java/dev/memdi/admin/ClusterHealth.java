@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * @param problems everything that is wrong, the worst first; empty if the cluster is healthy
  * @param warnings what an operator should know, although the cluster may be healthy
  * @param affected the keyspaces in which requests can fail
- * @param silent the names of the members that do not answer
+ * @param silent the names of the members, and of other nodes with replicas, that do not answer
  * @param engines the usage of each node that has a storage engine
  * @param zoneAtRisk whether a warning names a zone whose loss would stop a shard or a partition
  */

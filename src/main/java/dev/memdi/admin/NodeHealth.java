@@ -5,10 +5,12 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Finding;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.config.ClusterSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -210,7 +212,7 @@ final class NodeHealth {
 
   /** Judges the cluster by a status query that has just ended. */
   ClusterHealth ofCluster(
-      ClusterView view, SortedSet<NodeId> unwanted, ClusterReport report, int replicas) {
+      ClusterView view, SortedSet<NodeId> unwanted, ClusterReport report, int replicas, Map<String, Freeze.State> freezes) {
     if (view.nodes().isEmpty()
         && report.shards().stream().anyMatch(shard -> report.holds(shard, self))) {
       return outside();
@@ -229,6 +231,7 @@ final class NodeHealth {
             board::keyspaceOf,
             board.keyspaces(),
             board.leaderless().stream().map(LeaderlessReport::keyspace).toList(),
+            freezes,
             settings.expect() == 1,
             !board.hasBeenInCluster(),
             board.node().uptime());

@@ -16,6 +16,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
+import dev.memdi.api.codec.Freeze;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 class ClusterHealthTest {
   private final Map<NodeId, Status.Node> reports = new TreeMap<>();
   private final Map<NodeId, List<Finding>> findings = new TreeMap<>();
+  private final Map<String, Freeze.State> freezes = new TreeMap<>();
   private ClusterView view = view("a", "b", "c");
   private boolean startsAlone;
   private boolean isNew;
@@ -68,6 +70,7 @@ class ClusterHealthTest {
             keyspaces::of,
             List.of("default", "cache", "presence"),
             List.of("presence"),
+            freezes,
             startsAlone,
             isNew,
             uptime);
@@ -110,12 +113,66 @@ class ClusterHealthTest {
   }
 
   @Test
+  void onlyAnOpenKeyspaceIsServed() {
+    reports.remove(id("c"));
+    for (Freeze.State state : Freeze.State.values()) {
+      freezes.put("cache", state);
+      boolean isOpen = state == Freeze.State.OPEN;
+
+      assertThat(health().affected()).isEqualTo(isOpen ? List.of() : List.of("cache"));
+      assertThat(health().summary().contains("All keys")).as("%s", state).isEqualTo(isOpen);
+    }
+  }
+
+  @Test
+  void pauseOfAllKeyspacesIsOneProblem() {
+    freezes.put("cache", Freeze.State.WRITES_PAUSED);
+    freezes.put("default", Freeze.State.WRITES_PAUSED);
+
+    assertThat(health().summary())
+        .isEqualTo(
+            "Not well: clients are paused (to end that early: CLIENT UNPAUSE). Writes can fail in"
+                + " keyspaces cache, default; keyspace presence is still served.");
+  }
+
+  @Test
   void oneStoppedNodeIsOneProblem() {
     reports.remove(id("c"));
     view = view("a", "b");
 
+    assertThat(health().problems()).containsExactly("c does not answer");
+  }
+
+  @Test
+  void nodeThatHasNeverJoinedIsCounted() {
+    view = view("a", "b");
+    reports.remove(id("c"));
+    report("a", leader(0, 1, "a", "b"), leader(1, 1, "a", "b"), leader(2, 1, "a", "b"));
+
     assertThat(health().problems())
         .containsExactly("2 of the 3 nodes that are needed for 3 replicas are there");
+  }
+
+  /** The membership drops a dead node as soon as another one waits to join. */
+  @Test
+  void deadNodeIsStillNamedAfterAnotherHasRestarted() {
+    reports.remove(id("c"));
+    view = view("a", "b");
+    report("a", follower(0, 1, "", "a", "b", "c"), led(1), led(2));
+    report("b", unborn(0), followed(1), followed(2));
+
+    assertThat(health().problems())
+        .containsExactly("1 of 3 shards has no leader (shard 0)", "c does not answer");
+    assertThat(health().silent()).containsExactly("c");
+  }
+
+  @Test
+  void reasonForAnAbsenceComesFirst() {
+    reports.remove(id("c"));
+    view = view("a", "b");
+    find("a", Kind.NOT_JOINED, "c runs, but has not joined");
+
+    assertThat(health().summary()).startsWith("Not well: c runs, but has not joined");
   }
 
   @Test

@@ -10,6 +10,7 @@ import dev.memdi.api.Status;
 import dev.memdi.api.ViewNodes;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -53,7 +54,7 @@ class DuplicateNamesTest {
                 .map(node -> new Administrator.Report(1, node, List.of()))
                 .toList());
     health.found(report, VIEW);
-    return health.ofCluster(VIEW, new TreeSet<>(), report, 2).problems();
+    return health.ofCluster(VIEW, new TreeSet<>(), report, 2, Map.of()).problems();
   }
 
   @Test

@@ -17,6 +17,7 @@ public final class PlainHealth {
           _ -> Optional.empty(),
           List.of(),
           List.of(),
+          Map.of(),
           false,
           false,
           Duration.ZERO);

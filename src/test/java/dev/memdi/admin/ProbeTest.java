@@ -146,7 +146,7 @@ class ProbeTest {
     assertThat(health.obstacle(new Probe.Serving(Optional.empty()), none, new TreeSet<>()))
         .contains(Readiness.NOT_JOINED);
     assertThat(health.node(none, new TreeSet<>()).ready()).isFalse();
-    assertThat(health.ofCluster(none, new TreeSet<>(), own, 3).problems())
+    assertThat(health.ofCluster(none, new TreeSet<>(), own, 3, Map.of()).problems())
         .singleElement()
         .asString()
         .startsWith("a has not joined its cluster: start the nodes");

@@ -429,8 +429,7 @@ public final class CatalogAdministration implements ClusterAdministration {
         .health(replicas)
         .thenApply(this::withFilesOfUsers)
         .thenApply(health -> withWarnings(health, ChangedCategories.warnings(parts.live().users())))
-        .thenCombine(reshardingWarnings(), CatalogAdministration::withWarnings)
-        .thenCombine(freezes().warnings(), CatalogAdministration::withWarnings);
+        .thenCombine(reshardingWarnings(), CatalogAdministration::withWarnings);
   }
 
   private CompletionStage<List<String>> reshardingWarnings() {

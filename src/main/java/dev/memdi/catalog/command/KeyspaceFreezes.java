@@ -5,7 +5,6 @@ import static dev.memdi.catalog.command.CatalogClient.impossible;
 
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.codec.FreezeChange.Kind;
 import dev.memdi.routing.Administration.Verdict;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 
 /**
  * Freezes keyspaces and pauses their clients. The shards keep that state, and not the catalog,
@@ -39,40 +37,6 @@ record KeyspaceFreezes(Routers routers, Duration timeout) {
 
   CompletionStage<Verdict> unpause() {
     return change(routers.inOrder(), new FreezeChange(Kind.UNPAUSE), "clients are not paused");
-  }
-
-  /** A warning for each keyspace that does not serve all requests. */
-  CompletionStage<List<String>> warnings() {
-    CompletionStage<List<String>> all = CompletableFuture.completedFuture(List.of());
-    for (Router router : routers.inOrder()) {
-      String name = router.keyspace().name();
-      all =
-          all.thenCombine(
-              router.freezeState(),
-              (before, state) ->
-                  Stream.concat(before.stream(), state.flatMap(it -> warning(name, it)).stream())
-                      .toList());
-    }
-    return all;
-  }
-
-  private static Optional<String> warning(String name, Freeze.State state) {
-    return switch (state) {
-      case OPEN -> Optional.empty();
-      case FROZEN ->
-          Optional.of(
-              "Keyspace %1$s is frozen, and refuses its clients. To end that: memdi keyspace thaw %1$s"
-                  .formatted(name));
-      case PARTLY_FROZEN ->
-          Optional.of(
-              ("Only some shards of keyspace %1$s are frozen, and the others accept writes. Run"
-                      + " memdi keyspace freeze %1$s or memdi keyspace thaw %1$s")
-                  .formatted(name));
-      case PAUSED, WRITES_PAUSED ->
-          Optional.of(
-              "The clients of keyspace %s are paused. To end that early, send CLIENT UNPAUSE."
-                  .formatted(name));
-    };
   }
 
   private CompletionStage<Verdict> change(String name, Kind kind, String done) {

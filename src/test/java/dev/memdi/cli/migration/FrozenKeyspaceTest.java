@@ -101,7 +101,9 @@ class FrozenKeyspaceTest {
         .isInstanceOf(RefusedException.class)
         .withMessageContaining("memdi keyspace thaw");
     assertThat(printed(new KeyspaceCommand.ListAll())).contains("frozen");
-    assertThat(memdi.run(new MonitoringCommands.Health()).out()).contains("thaw default");
+    Ended status = memdi.run(new MonitoringCommands.Health());
+    assertThat(status.out()).startsWith("Not well: keyspace default is frozen").contains("thaw");
+    assertThat(status.code()).isOne();
     assertThat(printed(new BackupCommand(), directory.resolve("backup")))
         .contains("3 keys") // one holds the script
         .doesNotContainIgnoringCase("warning");
@@ -141,6 +143,8 @@ class FrozenKeyspaceTest {
       }
       Await.that("they are dropped", () -> !memdi.resp.call("CLIENT", "LIST").contains("leaving"));
       assertThat(memdi.resp.call("EVAL_RO", "return 1", "1", "a")).isEqualTo(":1");
+      assertThat(memdi.run(new MonitoringCommands.Health()).out())
+          .startsWith("Not well: clients are paused");
       assertThat(memdi.resp.call("CLIENT", "UNPAUSE")).isEqualTo("+OK");
       assertThat(large.read()).isEqualTo(":3");
     }
