@@ -3329,7 +3329,7 @@ components:
           items: {type: string}
         silentNodes:
           type: array
-          description: The members that did not answer within a second
+          description: The members that did not answer within a second, and absent nodes that shards still count on
           items: {type: string}
         primary: {type: string, description: The name of the primary; missing while the node knows none}
         warnings:
@@ -3403,7 +3403,7 @@ components:
             properties:
               node: {type: string}
               seconds: {type: number, description: How long ago the last question was}
-              requestsPerSecond: {type: number, description: Requests with any protocol}
+              requestsPerSecond: {type: number, description: "Requests of clients with any protocol, without HTTP for monitoring and the console"}
               latencyMillis:
                 type: object
                 description: How long requests took for which the node had to ask a shard's leader

@@ -5,6 +5,7 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.NodeLoad;
 import dev.memdi.api.Status;
 import dev.memdi.routing.Latencies;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -70,11 +71,10 @@ final class LoadMeter {
         registry.find("memdi.resp.requests").functionCounters().stream()
             .mapToDouble(FunctionCounter::count)
             .sum();
-    return timed("memdi.http.requests") + timed("memdi.grpc.requests") + (long) overResp;
-  }
-
-  private long timed(String name) {
-    return registry.find(name).timers().stream().mapToLong(Timer::count).sum();
+    double overHttp =
+        registry.find("memdi.http.key.requests").counters().stream().mapToDouble(Counter::count).sum();
+    long overGrpc = registry.find("memdi.grpc.requests").timers().stream().mapToLong(Timer::count).sum();
+    return (long) (overResp + overHttp) + overGrpc;
   }
 
   private static NodeLoad between(Reading before, Reading after) {

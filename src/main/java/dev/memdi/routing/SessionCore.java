@@ -3,6 +3,7 @@ package dev.memdi.routing;
 import dev.memdi.api.Answers;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Operation;
 import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
@@ -252,7 +253,10 @@ final class SessionCore {
   }
 
   private void complete(PendingOperation pending, Outcome outcome, long now) {
-    latencies.add(now - pending.arrivedAt());
+    if (shard < Keyspaces.SYSTEM_SHARD
+        && !(pending.submission().control() instanceof ControlRequest.QueryFreeze)) {
+      latencies.add(now - pending.arrivedAt()); // of clients, without monitoring
+    }
     if (pending.operation() instanceof Operation.Exec && outcome instanceof Outcome.Done) {
       scripted.committed(pending.steps(), now);
     }

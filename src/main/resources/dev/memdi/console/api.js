@@ -34,6 +34,7 @@ export async function ask(path, { query, patience = 15_000, ...options } = {}) {
     response = await fetch(address(path, query), {
       signal: AbortSignal.timeout(patience),
       ...options,
+      headers: { ...options.headers, 'Memdi-Console': 'true' }, // the load counts only clients
     });
   } catch {
     throw new Problem(0, { detail: 'this node does not answer' });

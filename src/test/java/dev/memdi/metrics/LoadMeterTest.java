@@ -39,13 +39,13 @@ class LoadMeterTest {
   @Test
   void aNodeTellsWhatItDidSinceTheLastQuestion() {
     FunctionCounter.builder("memdi.resp.requests", commands, AtomicLong::get).register(registry);
-    Timer.builder("memdi.http.requests").register(registry).record(Duration.ofMillis(1));
+    registry.counter("memdi.http.key.requests").increment();
     commands.set(7);
     passes(Duration.ofSeconds(4));
     meter.look();
 
     commands.addAndGet(99);
-    Timer.builder("memdi.http.requests").register(registry).record(Duration.ofMillis(1));
+    registry.counter("memdi.http.key.requests").increment();
     cpu.addAndGet(Duration.ofMillis(500).toNanos());
     passes(Duration.ofSeconds(2));
     NodeLoad load = meter.look();

@@ -64,6 +64,7 @@ public record HttpDispatcher(
         RouteTable.Path path = path(target);
         Route found = route(path, request, target);
         route = Optional.of(found);
+        timers.count(found, request);
         PathVariables variables = path.variables(target.segments());
         answer =
             admitted(found, request, callers)
