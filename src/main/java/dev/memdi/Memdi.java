@@ -177,7 +177,8 @@ public final class Memdi implements Extension {
     PlacementMeters.register(board::node, catalog::assignments, meters);
     ReshardingMeters.register(catalog::reshardings, catalog::missingNodes, meters);
     PlacementMeters.register(parts.leaders().primary(), board.node().id().name(), meters);
-    this.administration = catalog.addTo(new AdministratorClient(parts.administrator(), routers::inOrder), routers);
+    this.administration =
+        catalog.addTo(new AdministratorClient(parts.administrator(), routers::inOrder), routers);
     new ReadinessMonitor(system, administration, board.findings(), routers, startupLog)
         .start(meters);
     LeaderlessMeters.start(system, routers, meters);

@@ -8,8 +8,8 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
-import dev.memdi.api.resharding.SpaceReport;
 import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.resharding.SpaceReport;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.raft.core.log.Peer;
@@ -143,7 +143,9 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
   /** Asks all nodes for their state. */
   record GetCluster(BiConsumer<Status.Cluster, ClusterReport> whenDone) implements Command {}
 
-  record GetHealth(int replicas, Map<String, Freeze.State> freezes, Consumer<ClusterHealth> whenDone) implements Command {}
+  record GetHealth(
+      int replicas, Map<String, Freeze.State> freezes, Consumer<ClusterHealth> whenDone)
+      implements Command {}
 
   /** {@code whenDone} gets the reason why the node fails the probe, if it does. */
   record GetProbe(Probe probe, Consumer<Optional<String>> whenDone) implements Command {}
@@ -253,7 +255,8 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
               whenDone.accept(NodeHealth.cluster(view, removalPlan.unwanted(), report), report));
       case GetHealth(int replicas, var freezes, Consumer<ClusterHealth> whenDone) ->
           queryStates(report ->
-              whenDone.accept(health.ofCluster(view, removalPlan.unwanted(), report, replicas, freezes)));
+              whenDone.accept(
+                  health.ofCluster(view, removalPlan.unwanted(), report, replicas, freezes)));
       case GetProbe(Probe probe, Consumer<Optional<String>> whenDone) ->
           whenDone.accept(health.obstacle(probe, view, removalPlan.unwanted()));
       case Full report -> fullNodes.reported(report);

@@ -212,7 +212,11 @@ final class NodeHealth {
 
   /** Judges the cluster by a status query that has just ended. */
   ClusterHealth ofCluster(
-      ClusterView view, SortedSet<NodeId> unwanted, ClusterReport report, int replicas, Map<String, Freeze.State> freezes) {
+      ClusterView view,
+      SortedSet<NodeId> unwanted,
+      ClusterReport report,
+      int replicas,
+      Map<String, Freeze.State> freezes) {
     if (view.nodes().isEmpty()
         && report.shards().stream().anyMatch(shard -> report.holds(shard, self))) {
       return outside();

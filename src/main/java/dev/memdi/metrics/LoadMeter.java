@@ -72,8 +72,11 @@ final class LoadMeter {
             .mapToDouble(FunctionCounter::count)
             .sum();
     double overHttp =
-        registry.find("memdi.http.key.requests").counters().stream().mapToDouble(Counter::count).sum();
-    long overGrpc = registry.find("memdi.grpc.requests").timers().stream().mapToLong(Timer::count).sum();
+        registry.find("memdi.http.key.requests").counters().stream()
+            .mapToDouble(Counter::count)
+            .sum();
+    long overGrpc =
+        registry.find("memdi.grpc.requests").timers().stream().mapToLong(Timer::count).sum();
     return (long) (overResp + overHttp) + overGrpc;
   }
 

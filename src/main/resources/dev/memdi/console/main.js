@@ -3,7 +3,7 @@
 import { ask, scopeOf } from './api.js';
 import { byId, element, list, say } from './dom.js';
 import { openIndexes } from './indexes.js';
-import { closeKeys, linkTo, openKeys } from './keys.js';
+import { ALL_LARGEST, closeKeys, linkTo, openKeys } from './keys.js';
 import { startOverview } from './overview.js';
 import { may, readRights, readable, rights } from './rights.js';
 import { pauseSearch } from './search.js';
@@ -38,8 +38,11 @@ async function start() {
   window.addEventListener('hashchange', async () => {
     const isOtherPage = byId(pageOf(location.hash)).hidden;
     show();
-    if (isOtherPage) {
+    if (isOtherPage || !byId('notice').hidden) {
       await readRights().then(showChoices, () => {}); // there may be new keyspaces
+      if (!byId('notice').hidden) {
+        show();
+      }
     }
   });
   show();
@@ -57,6 +60,8 @@ function showChoices() {
   showReadable(readable(), String);
   showSearchable(readable(), String);
   showUsable(rights.keyspaces.map(({ keyspace }) => keyspace), String);
+  const links = readable().map((name) => element('a', { href: linkTo(name, ALL_LARGEST) }, name));
+  byId('largest-links').replaceChildren(...links.flatMap((link, i) => [i ? ', ' : 'Largest keys in ', link]));
   showPrompt();
 }
 
@@ -77,10 +82,14 @@ function pageOf(hash) {
 }
 
 function show() {
-  const [, scope = '', folder = '', key = ''] = location.hash.slice(1).split('/');
-  const [keyspace, database] = scope.split('@');
-  const page = pageOf(location.hash);
-  byId('notice').hidden = true;
+  const [, scope = readable()[0] ?? '', folder = '', ...key] = location.hash.replace(/^#keys\/$/, '').split('/');
+  const [, keyspace, database = '0'] = scope.match(/^([^@]*)(?:@(.*))?/);
+  const missing = !readable().includes(keyspace)
+    ? `keyspace ${keyspace}${rights.user ? ' that you may read' : ''}`
+    : !/^\d+$/.test(database) && `database "${database}"`;
+  const page = missing && pageOf(location.hash) === 'keys' ? 'notice' : pageOf(location.hash);
+  say(byId('notice'), `There is no ${missing}.`);
+  byId('notice').hidden = page !== 'notice';
   for (const name of ['cluster', 'keys', 'indexes', 'terminal', 'slow', 'users']) {
     byId(name).hidden = name !== page;
     byId(`to-${name}`).setAttribute('aria-current', name === page ? 'page' : 'false');
@@ -98,9 +107,8 @@ function show() {
     openUsers();
   }
   if (page === 'keys') {
-    const known = readable().includes(keyspace) ? keyspace : readable()[0];
-    byId('keyspace').value = known;
-    openKeys({ keyspace: scopeOf(known, known === keyspace && database), folder, key });
+    byId('keyspace').value = keyspace;
+    openKeys({ keyspace: scopeOf(keyspace, Number(database)), folder, key: key.join('%2F') });
   } else {
     closeKeys();
     pauseSearch();

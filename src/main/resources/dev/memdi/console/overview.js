@@ -51,7 +51,7 @@ async function refresh() {
     say(byId('whereabouts'), `${own}, version ${node.version}`);
   }
   const serving = cluster.shards.filter((shard) => serves(shard, keyspaces));
-  nodes = cluster.nodes.map((member, i) => ({
+  nodes = withAbsent(cluster.nodes, health.silentNodes).map((member, i) => ({
     ...member,
     // the membership notices a crash only after many seconds
     reachable: member.reachable && !health.silentNodes.includes(member.node),
@@ -71,6 +71,13 @@ async function refresh() {
   showEngines(health.engines);
   await showLoad(nodes);
   byId('cluster').removeAttribute('aria-busy');
+}
+
+/** The membership drops a node that was stopped, and a dead one once another node joins. */
+function withAbsent(members, silent) {
+  const down = placement.nodes.filter(({ state }) => state === 'down').map(({ node }) => node);
+  const absent = [...new Set([...silent, ...down])].filter((name) => !members.some(({ node }) => node === name));
+  return [...members, ...absent.map((node) => ({ node, address: '' }))].sort((a, b) => (a.node > b.node) - (a.node < b.node));
 }
 
 /** Around a resharding, further shards hold a second copy of a keyspace. */

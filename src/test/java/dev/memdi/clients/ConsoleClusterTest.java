@@ -267,6 +267,7 @@ class ConsoleClusterTest {
     browser.type("#dialog-typed", "carts");
     browser.click("#dialog-yes");
     browser.text("#keyspace-rows", text -> text.contains("carts\nleader, frozen"));
+    browser.text("#sentence", text -> text.startsWith("Not well: keyspace carts is frozen"));
     browser.text("#answer-text", text -> text.contains("carts"));
     browser.click("#answer-close");
     startAndCancelResharding();
@@ -349,6 +350,10 @@ class ConsoleClusterTest {
     browser.click("#nodes button[aria-label='Stop node-2']");
     browser.click("#dialog-yes");
     browser.text("#answer-text", text -> text.startsWith("node-2 transfers its leaderships"));
-    browser.text("#sentence", text -> text.startsWith("Not well:"));
+    browser.text("#operation-rows", text -> text.contains("leave node-2"));
+    browser.openTab(cluster.console(0, "")); // it has never seen the node as a member
+    browser.text("#sentence", text -> text.startsWith("Not well: node-2 does not answer"));
+    browser.text("#nodes tr:nth-child(3) .state", "no answer"::equals);
+    browser.text("#shards tbody tr:nth-child(3)", text -> text.matches("(?s)node-2\\s+\\?.*"));
   }
 }
