@@ -84,6 +84,7 @@ public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard
   private volatile LongSupplier stateBytes = () -> 0;
   private volatile BooleanSupplier isAnonymous = () -> false;
   private boolean sending;
+  private boolean writing;
   private boolean checking;
   private boolean probing;
 
@@ -249,7 +250,9 @@ public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard
     if (shared) {
       account.retain((byte[]) message);
     }
+    writing = true;
     send(context);
+    writing = false;
   }
 
   private void add(Piece piece, long size) {
@@ -269,7 +272,11 @@ public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard
     if (!queue.isEmpty()) {
       send(context);
     }
-    context.fireChannelWritabilityChanged();
+    if (writing && channel.isWritable()) { // HTTP/2 would write into the middle of its frame
+      onThread(context::fireChannelWritabilityChanged);
+    } else {
+      context.fireChannelWritabilityChanged();
+    }
   }
 
   private void send(ChannelHandlerContext context) {

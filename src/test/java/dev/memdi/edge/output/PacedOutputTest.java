@@ -7,6 +7,12 @@ import dev.memdi.routing.ClientMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.WriteBufferWaterMark;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -50,6 +56,34 @@ class PacedOutputTest {
     }
     assertThat(all).isEqualTo(Unpooled.wrappedBuffer(value, end));
     assertThat(memory.used()).isZero();
+  }
+
+  /** HTTP/2 writes a frame in two pieces, and sends other frames as soon as it may. */
+  @Test
+  void writerDoesNotLearnWithinItsWriteThatItMayWriteMore() {
+    List<String> events = new ArrayList<>();
+    channel
+        .pipeline()
+        .addLast(
+            new ChannelDuplexHandler() {
+              @Override
+              public void write(ChannelHandlerContext context, Object bytes, ChannelPromise done) {
+                var _ = context.write(bytes, done);
+                events.add("written");
+              }
+
+              @Override
+              public void channelWritabilityChanged(ChannelHandlerContext context) {
+                if (context.channel().isWritable()) {
+                  events.add("writable");
+                }
+              }
+            });
+    channel.config().setWriteBufferWaterMark(new WriteBufferWaterMark(10, 20));
+
+    channel.writeOutbound((Object) new byte[100_000]);
+
+    assertThat(events).startsWith("written").endsWith("writable");
   }
 
   @Test
