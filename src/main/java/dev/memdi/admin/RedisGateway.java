@@ -24,6 +24,9 @@ public final class RedisGateway implements Extension {
     /** Sends more requests. It does not wait, so the caller bounds those without a reply. */
     void send(Bytes requests);
 
+    /** Like a half-close: the requests so far run and get their replies, but none blocks. */
+    void closeOutput();
+
     void close();
   }
 

@@ -18,7 +18,6 @@ public final class MalformedRequests extends ParsingErrorHandler {
   @SuppressWarnings("MemberName")
   public static final MalformedRequests MODULE$ = new MalformedRequests();
 
-  private static final String TARGET = "Illegal request-target";
   private static final int TARGET_TOO_LONG = 414;
   private static final int HEADERS_TOO_LARGE = 431;
   private static final int BODY_TOO_LARGE = 413;
@@ -34,14 +33,6 @@ public final class MalformedRequests extends ParsingErrorHandler {
           case BODY_TOO_LARGE, TARGET_TOO_LONG, HEADERS_TOO_LARGE -> ProblemType.TOO_LARGE;
           default -> ProblemType.INVALID;
         };
-    return Problem.of(type, detail(error.summary())).withStatus(code).response();
-  }
-
-  /** The parser reports a byte that is not ASCII as a wrong character, which would not help. */
-  private static String detail(String summary) {
-    boolean raw = summary.startsWith(TARGET) && summary.chars().anyMatch(c -> c >= 0x80);
-    return raw
-        ? "percent-encode non-ASCII characters in the target, as in /kv/gr%C3%B6%C3%9Fe"
-        : summary;
+    return Problem.of(type, error.summary()).withStatus(code).response();
   }
 }

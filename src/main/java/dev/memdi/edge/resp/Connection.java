@@ -353,7 +353,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
     if (event instanceof ChannelInputShutdownEvent) {
       client().cancelBlocking();
-      if (((DuplexChannel) context.channel()).isOutputShutdown()) {
+      if (context.channel() instanceof DuplexChannel socket && socket.isOutputShutdown()) {
         close(context); // both sides are closed
       } else {
         advance(context);

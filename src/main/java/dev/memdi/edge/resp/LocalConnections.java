@@ -6,6 +6,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.edge.resp.client.GuardedNode;
 import dev.memdi.edge.resp.client.UnguardedNode;
 import dev.memdi.edge.resp.dispatch.RespBackend;
+import dev.memdi.edge.resp.protocol.ConnectionActivity;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -22,6 +23,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.local.LocalAddress;
 import io.netty.channel.local.LocalChannel;
 import io.netty.channel.local.LocalServerChannel;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -59,6 +61,7 @@ final class LocalConnections implements RedisGateway.Server {
     Function<Channel, GuardedNode> accept =
         channel -> {
           served.add(channel);
+          channel.pipeline().addFirst(new InputEnd());
           return GuardedNode.authenticated(node, caller);
         };
     ChannelFuture bound =
@@ -86,11 +89,20 @@ final class LocalConnections implements RedisGateway.Server {
   }
 
   private record LocalConnection(ChannelFuture connected) implements RedisGateway.Connection {
-    /** Netty calls listeners in the order in which they were added. */
     @Override
     public void send(Bytes requests) {
+      write(Unpooled.wrappedBuffer(requests.array()));
+    }
+
+    @Override
+    public void closeOutput() {
+      write(ChannelInputShutdownEvent.INSTANCE);
+    }
+
+    /** Netty calls listeners in the order in which they were added. */
+    private void write(Object message) {
       connected.addListener(_ -> {
-        var _ = connected.channel().writeAndFlush(Unpooled.wrappedBuffer(requests.array()));
+        var _ = connected.channel().writeAndFlush(message);
       });
     }
 
@@ -120,6 +132,16 @@ final class LocalConnections implements RedisGateway.Server {
           LOG.error("a task of a connection failed with an internal error", e);
         }
       }
+    }
+  }
+
+  /** A local channel can't half-close, so the event travels behind the requests. */
+  private static final class InputEnd
+      extends SimpleChannelInboundHandler<ChannelInputShutdownEvent> {
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, ChannelInputShutdownEvent event) {
+      context.channel().attr(ConnectionActivity.INPUT_CLOSED).set(true);
+      context.fireUserEventTriggered(event);
     }
   }
 

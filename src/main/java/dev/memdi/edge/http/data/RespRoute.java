@@ -8,7 +8,6 @@ import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
-import dev.memdi.edge.http.route.ShutdownSignal;
 import dev.memdi.memory.Reservation;
 import dev.memdi.memory.Use;
 import dev.memdi.routing.ClientMemory;
@@ -69,25 +68,23 @@ public final class RespRoute {
       throw Rejection.invalid("the body is empty: send Redis commands, and QUIT as the last one");
     }
     int database = context.database();
-    ShutdownSignal client = new ShutdownSignal();
     Unread unread = new Unread(context.backend().memory().account().reserve(Use.REPLIES));
     Source<ByteString, ?> replies =
         Source.<ByteString>queue(WAITING_REPLIES)
             .watchTermination((BoundedSourceQueue<ByteString> queue, CompletionStage<Done> end) -> {
-              Runnable close =
+              RedisGateway.Connection connection =
                   server.connect(
-                          context.node().caller(),
-                          keyspace,
-                          database,
-                          requests,
-                          bytes -> unread.offer(queue, bytes),
-                          () -> complete(queue))
-                      ::close;
-              Runnable ofServer = context.backend().ending().whenTriggered(close);
-              Runnable ofClient = client.whenTriggered(close);
+                      context.node().caller(),
+                      keyspace,
+                      database,
+                      requests,
+                      bytes -> unread.offer(queue, bytes),
+                      () -> complete(queue));
+              Runnable ofServer = context.backend().ending().whenTriggered(connection::close);
+              Runnable ofClient = context.clientGone().whenTriggered(connection::closeOutput);
               return end.whenCompleteAsync(
                   (_, _) -> {
-                    close.run();
+                    connection.closeOutput(); // its next reply closes it;
                     unread.close();
                     ofServer.run();
                     ofClient.run();
@@ -101,8 +98,7 @@ public final class RespRoute {
     if (context.flag("heartbeat")) {
       replies = replies.keepAlive(HEARTBEAT, () -> ByteString.fromString("\n"));
     }
-    return Responses.stream(ContentTypes.APPLICATION_OCTET_STREAM, replies)
-        .addAttribute(ShutdownSignal.CLIENT, client);
+    return Responses.stream(ContentTypes.APPLICATION_OCTET_STREAM, replies);
   }
 
   /** Pays for the replies in the queue. Thread-safe. */

@@ -89,10 +89,6 @@ public final class ConnectionInput implements Intake.Source {
     channel.eventLoop().execute(resume);
   }
 
-  public boolean expectsBody() {
-    return expected != NO_BODY;
-  }
-
   void bodyEnded() {
     expected = NO_BODY;
   }
@@ -118,16 +114,16 @@ public final class ConnectionInput implements Intake.Source {
   }
 
   private boolean lacksInput() {
-    return expectsBody() || !working.getAsBoolean();
+    return expected != NO_BODY || !working.getAsBoolean();
   }
 
   @Override
   public boolean awaitsSender() {
-    return lacksInput() && channel.config().isAutoRead();
+    return channel.isOpen() && lacksInput() && channel.config().isAutoRead();
   }
 
   @Override
   public boolean awaitsReader() {
-    return !channel.isWritable();
+    return channel.isOpen() && !channel.isWritable();
   }
 }

@@ -6,10 +6,7 @@ import org.apache.pekko.http.javadsl.model.AttributeKey;
 
 /** Signals the end of the server or of a client to code that waits for it. */
 public final class ShutdownSignal {
-  /**
-   * Attribute of a request or of an endless response: the signal that the client has closed its
-   * side of the connection. Such a client reads no further, and nothing else would show it.
-   */
+  /** Attribute of a request: the signal that the client has closed its side of the connection. */
   public static final AttributeKey<ShutdownSignal> CLIENT =
       AttributeKey.create("client", ShutdownSignal.class);
 

@@ -1,6 +1,7 @@
 package dev.memdi.edge.http.server;
 
 import dev.memdi.edge.http.route.ConnectionInput;
+import dev.memdi.edge.http.route.ShutdownSignal;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -29,14 +30,11 @@ import org.apache.pekko.util.ByteString;
  * once. If the stream completes, the output is closed and the client gets time to read it; if it
  * fails, the connection is closed at once. If the client closes its output, the stream gets the
  * remaining bytes and then completion, and can still write. If the client closes the whole
- * connection, the stream ends.
+ * connection, the stream still gets those bytes, and its output is dropped.
  */
 final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
   /** The pieces of larger output are not joined. */
   private static final int MAX_COPIED = 256 << 10;
-
-  private static final int PARSED_AT_ONCE = 4;
-  private static final int MAX_SEARCHED = 2 << 10;
 
   private final Inlet<ByteString> in = Inlet.create("Channel.in");
   private final Outlet<ByteString> out = Outlet.create("Channel.out");
@@ -46,6 +44,24 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
   private final BooleanSupplier working;
   private final ConnectionInput input;
   private final Supplier<ByteString> finalBytes;
+  private final Framing framing;
+
+  /** The client has closed its side. The stream's input may end earlier or later. */
+  final ShutdownSignal clientGone = new ShutdownSignal();
+
+  /** The flow holds no input any more. */
+  final ShutdownSignal stopped = new ShutdownSignal();
+
+  /** Decides how much of the input the stream gets at a time. */
+  interface Framing {
+    Part next(ByteString input);
+
+    /** The last bytes for the stream, after the end of the input. */
+    ByteString rest();
+  }
+
+  /** The stream gets {@code bytes} for the first {@code used} bytes of the input. */
+  record Part(int used, ByteString bytes) {}
 
   /**
    * Time limits for inactive clients.
@@ -66,7 +82,9 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
       Times times,
       BooleanSupplier working,
       ConnectionInput input,
-      Supplier<ByteString> finalBytes) {
+      Supplier<ByteString> finalBytes,
+      Framing framing) {
+    this.framing = framing;
     this.input = input;
     this.channel = channel;
     this.times = times;
@@ -81,25 +99,6 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
     List<ByteBuffer> pieces = new ArrayList<>();
     bytes.getByteBuffers().forEach(pieces::add);
     return Unpooled.wrappedBuffer(pieces.toArray(ByteBuffer[]::new));
-  }
-
-  /**
-   * Returns 0 unless the bytes begin with many requests. Pekko parses all that it gets at once, and
-   * a short request then takes ten times its size. The part ends within an empty line, so that no
-   * {@link RequestLine} takes a body for a request.
-   */
-  private static int lengthOfFewRequests(ByteString bytes) {
-    int end = Math.min(bytes.size(), MAX_SEARCHED);
-    int emptyLines = 0;
-    for (int at = 0, lineEnd = -3; at < end; at++) {
-      if (bytes.apply(at) == '\n') {
-        if (at - lineEnd <= 2 && ++emptyLines == PARSED_AT_ONCE) {
-          return at;
-        }
-        lineEnd = at;
-      }
-    }
-    return 0;
   }
 
   @Override
@@ -173,7 +172,6 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
               while (!waiting.isEmpty()) {
                 events.taken(waiting.remove());
               }
-              endIfInputIsRead();
             }
           });
     }
@@ -189,16 +187,13 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
       if (!ended) {
         var _ = channel.close();
       }
+      clientGone.trigger();
+      stopped.trigger();
     }
 
     private void take() {
-      if (hasBeenPulled(in) || isClosed(in)) {
-        return;
-      }
-      if (channel.isWritable()) {
-        pull(in);
-      } else if (closed) {
-        completeStage(); // the responses behind this one would stay in the heap
+      if (!hasBeenPulled(in) && (closed || channel.isWritable())) {
+        tryPull(in);
       }
     }
 
@@ -215,35 +210,42 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
 
     private void pushWaiting() {
       ByteString next = waiting.poll();
-      int length = next == null || input.expectsBody() ? 0 : lengthOfFewRequests(next);
-      if (next != null && length > 0) {
-        waiting.addFirst(next.drop(length));
-        push(out, next.take(length));
-        events.partTaken(length);
-      } else if (next != null) {
-        push(out, next);
+      if (next == null) {
+        return;
+      }
+      Part part = framing.next(next);
+      push(out, part.bytes());
+      if (part.used() < next.size()) {
+        waiting.addFirst(next.drop(part.used()));
+        events.partTaken(part.used());
+      } else {
         events.taken(next);
         endIfInputIsRead();
       }
     }
 
     private void onInputClosed() {
-      inputClosed = true;
-      endIfInputIsRead();
+      if (!inputClosed) {
+        inputClosed = true;
+        clientGone.trigger();
+        endIfInputIsRead();
+      }
     }
 
     private void onClosed() {
       closed = true;
       scheduleOnce("linger", times.linger());
-      endIfInputIsRead();
+      onInputClosed();
       take();
     }
 
     private void endIfInputIsRead() {
-      if (closed && waiting.isEmpty()) {
-        completeStage();
-      } else if (inputClosed && waiting.isEmpty()) {
-        complete(out);
+      if (inputClosed && waiting.isEmpty()) {
+        ByteString rest = framing.rest();
+        emitMultiple(
+            out,
+            (rest.isEmpty() ? List.<ByteString>of() : List.of(rest)).iterator(),
+            () -> complete(out));
       }
     }
 

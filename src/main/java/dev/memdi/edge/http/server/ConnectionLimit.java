@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.AttributeKey;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,7 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
   private final AtomicInteger taken = new AtomicInteger();
   private final AtomicInteger withoutFiles = new AtomicInteger();
   private volatile boolean rejecting;
+  private long nextWarning = System.nanoTime();
 
   ConnectionLimit(int max, ChildAccount memory) {
     this.max = max;
@@ -68,7 +70,9 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
   }
 
   private void reject(Channel connection, String why) {
-    if (!rejecting) { // log once, until connections are accepted again
+    long now = System.nanoTime();
+    if (!rejecting && now - nextWarning >= 0) {
+      nextWarning = now + TimeUnit.MINUTES.toNanos(1); // clients at the limit could fill the log
       LOG.warn("rejecting new HTTP clients: {}", why);
     }
     rejecting = true;

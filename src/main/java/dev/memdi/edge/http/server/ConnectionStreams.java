@@ -15,11 +15,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.event.BusLogging;
+import org.apache.pekko.event.LoggingAdapter;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
-import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.ActorAttributes;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
@@ -51,7 +52,7 @@ public final class ConnectionStreams {
   private final ClientMemory memory;
   private final ProtocolCheck protocolCheck;
   private final int pipelining;
-  private final int longestTarget;
+  private final long maxHead;
   private final ChannelFlow.Times times;
 
   /** {@code answers} creates what answers the requests of a connection. */
@@ -65,11 +66,14 @@ public final class ConnectionStreams {
     this.protocolCheck = new ProtocolCheck(ProtocolCheck.Protocol.HTTP, node);
     this.memory = memory;
     this.materializer = SystemMaterializer.get(system).materializer();
-    this.http = Http.get(system).serverLayer(server).atop(plain());
+    this.http =
+        Http.get(system).serverLayer(server, Optional.empty(), errorsOnly(system)).atop(plain());
     this.answers = answers;
     this.closing = closing;
     this.pipelining = server.getPipeliningLimit();
-    this.longestTarget = server.getParserSettings().getMaxUriLength();
+    var parser = server.getParserSettings();
+    long maxHeader = parser.getMaxHeaderNameLength() + 4L + parser.getMaxHeaderValueLength();
+    this.maxHead = parser.getMaxUriLength() + parser.getMaxHeaderCount() * maxHeader;
     this.times =
         new ChannelFlow.Times(
             duration(server.getTimeouts().idleTimeout()),
@@ -86,6 +90,16 @@ public final class ConnectionStreams {
         bytes -> new SessionBytes(null, bytes));
   }
 
+  /** Pekko's warnings are about requests, and quote them, so any client could fill the log. */
+  private static LoggingAdapter errorsOnly(ActorSystem<?> system) {
+    return new BusLogging(system.classicSystem().eventStream(), "memdi-http", Http.class) {
+      @Override
+      public boolean isWarningEnabled() {
+        return false;
+      }
+    };
+  }
+
   private static Duration duration(scala.concurrent.duration.Duration time) {
     return time.isFinite() ? Duration.ofNanos(time.toNanos()) : FOR_EVER;
   }
@@ -95,22 +109,25 @@ public final class ConnectionStreams {
     PacedOutput output = PacedOutput.of(channel, "HTTP", IDLE_BYTES, memory);
     output.describe(() -> 0, () -> IDLE_BYTES, () -> false);
     channel.pipeline().addLast(output);
+    RequestFraming framing = new RequestFraming(maxHead);
     RequestPipeline pipeline =
         new RequestPipeline(
             answers.apply(channel),
-            () -> closing.getAsBoolean() || ConnectionLimit.isSurplus(channel),
+            () ->
+                closing.getAsBoolean()
+                    || framing.hasAskedToClose()
+                    || ConnectionLimit.isSurplus(channel),
             pipelining);
     var input =
         new ConnectionInput(memory.account(), channel, pipeline::isWorking, output::closeStalled);
     pipeline.paidBy(input, task -> afterOutput(channel, output, task));
-    channel.closeFuture().addListener(_ -> pipeline.afterWork(input::close));
-    Flow.fromGraph(
-            new ChannelFlow(channel, times, pipeline::isWorking, input, pipeline::finalBytes))
-        .statefulMap(
-            () -> new RequestLine(pipeline::isIdle, longestTarget),
-            (line, bytes) -> Pair.create(line, line.next(bytes)),
-            line -> Optional.of(line.rest()).filter(rest -> !rest.isEmpty()))
-        .filter(bytes -> !bytes.isEmpty())
+    var flow =
+        new ChannelFlow(channel, times, pipeline::isWorking, input, pipeline::finalBytes, framing);
+    pipeline.observe(flow.clientGone, channel::isOpen);
+    channel
+        .closeFuture()
+        .addListener(_ -> flow.stopped.whenTriggered(() -> pipeline.afterWork(input::close)));
+    Flow.fromGraph(flow)
         .join(Flow.fromGraph(pipeline).join(http))
         .withAttributes(ActorAttributes.dispatcher(Settings.DATA_PATH))
         .run(materializer);

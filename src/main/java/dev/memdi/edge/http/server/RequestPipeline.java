@@ -23,6 +23,7 @@ import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.FlowShape;
 import org.apache.pekko.stream.Inlet;
 import org.apache.pekko.stream.Outlet;
+import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.stage.AbstractInHandler;
 import org.apache.pekko.stream.stage.AbstractOutHandler;
 import org.apache.pekko.stream.stage.AsyncCallback;
@@ -51,6 +52,8 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
   private final int max;
   private @Nullable ConnectionInput input;
   private Consumer<Runnable> afterOutput = Runnable::run;
+  private ShutdownSignal clientGone = new ShutdownSignal();
+  private BooleanSupplier isConnected = () -> true;
   private @Nullable Logic logic;
   private volatile @Nullable CompletableFuture<HttpResponse> nextAnswer;
 
@@ -92,6 +95,12 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
     input = connection;
   }
 
+  /** Call it before the stream runs. A client that is gone may still be connected, and read. */
+  void observe(ShutdownSignal clientGone, BooleanSupplier isConnected) {
+    this.clientGone = clientGone;
+    this.isConnected = isConnected;
+  }
+
   /** Accepts no more requests; the connection ends after the responses to the accepted ones. */
   void end() {
     Objects.requireNonNull(logic).end.invoke(Done.getInstance());
@@ -100,11 +109,6 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
   /** Answers the open requests at once: their outcome is unknown. */
   void giveUp() {
     Objects.requireNonNull(logic).giveUp.invoke(Done.getInstance());
-  }
-
-  /** Whether no request is open, so that the next bytes begin one. */
-  boolean isIdle() {
-    return Objects.requireNonNull(logic).open.isEmpty();
   }
 
   /** Whether the client waits for a response that is not ready. Any thread may ask. */
@@ -139,7 +143,6 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
     private final AsyncCallback<Done> pushed = createAsyncCallback(done -> awaitOutput());
     private final AsyncCallback<Done> written = createAsyncCallback(done -> written());
     private final Deque<CompletableFuture<HttpResponse>> open = new ArrayDeque<>();
-    private final ShutdownSignal gone = new ShutdownSignal(); // for requests that wait
     private int unwritten; // responses that are not small
     private boolean ending;
     private boolean settled; // no more requests can arrive
@@ -147,7 +150,6 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
     private boolean unasked;
     private boolean kept = true; // the client wants to keep the connection open
     private boolean chunks = true; // HTTP/1.1: a response can end without closing the connection
-    private Optional<ShutdownSignal> client = Optional.empty();
 
     Logic() {
       super(shape);
@@ -165,7 +167,6 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
 
             @Override
             public void onUpstreamFinish() {
-              gone.trigger();
               proceed();
             }
           });
@@ -184,12 +185,6 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
       pull(in);
     }
 
-    @Override
-    public void postStop() {
-      gone.trigger();
-      client.ifPresent(ShutdownSignal::trigger);
-    }
-
     private void take(HttpRequest request) {
       chunks = request.protocol().equals(HttpProtocols.HTTP_1_1);
       kept =
@@ -197,9 +192,11 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
               ? !hasConnectionToken(request, "close")
               : hasConnectionToken(request, "keep-alive");
       CompletableFuture<HttpResponse> answer =
-          answers
-              .apply(withInput(request).addAttribute(ShutdownSignal.CLIENT, gone))
-              .toCompletableFuture();
+          isConnected.getAsBoolean() || !request.method().isSafe()
+              ? answers
+                  .apply(withInput(request).addAttribute(ShutdownSignal.CLIENT, clientGone))
+                  .toCompletableFuture()
+              : CompletableFuture.completedFuture(HttpResponse.create()); // nobody would read it
       open.add(answer);
       if (!answer.isDone()) {
         var _ = answer.whenComplete((response, failure) -> answered.invoke(Done.getInstance()));
@@ -234,9 +231,13 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
     private void answer(CompletableFuture<HttpResponse> answer) {
       try {
         HttpResponse response = answer.join();
+        if (response.entity().isChunked()) {
+          kept &= chunks;
+          response =
+              response.transformEntityDataBytes(
+                  Flow.<ByteString>create().takeWhile(_ -> isConnected.getAsBoolean()));
+        }
         last = open.isEmpty() && isClosing();
-        kept &= chunks || !response.entity().isChunked();
-        client = response.getAttribute(ShutdownSignal.CLIENT);
         push(out, last ? response.addHeader(CLOSE) : response);
         if (response.entity().getContentLengthOption().orElse(0) > SMALL_RESPONSE) {
           unwritten++;
@@ -257,7 +258,7 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
     }
 
     private boolean isClosing() {
-      return ending || closing.getAsBoolean();
+      return ending || !kept || closing.getAsBoolean();
     }
 
     /**

@@ -77,8 +77,7 @@ public final class WatchRoute {
         ((GuardedRouter) router).checks().refuseAll(Database.key(database, prefix).bytes()));
     WatchPermit permit =
         new WatchPermit(context.node().caller(), context.node().routers(), router, prefix);
-    ShutdownSignal client = new ShutdownSignal();
-    List<ShutdownSignal> endings = List.of(context.backend().ending(), client);
+    List<ShutdownSignal> endings = List.of(context.backend().ending(), context.clientGone());
     WatchStream watch =
         new WatchStream(
             database == 0 ? router : new OneDatabase(router, database),
@@ -90,8 +89,8 @@ public final class WatchRoute {
             () -> permit.hasSamePermissions() && permit.hasKeyspace(),
             endings);
     return CompletableFuture.completedFuture(
-        Responses.stream(ContentTypes.create(MediaTypes.TEXT_EVENT_STREAM), Source.fromGraph(watch))
-            .addAttribute(ShutdownSignal.CLIENT, client));
+        Responses.stream(
+            ContentTypes.create(MediaTypes.TEXT_EVENT_STREAM), Source.fromGraph(watch)));
   }
 
   /** Reports the changes of one database, with the names that its keys have there. */

@@ -8,6 +8,7 @@ import io.netty.channel.epoll.EpollTcpInfo;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.channel.unix.RawUnixChannelOption;
 import io.netty.channel.unix.UnixChannel;
+import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -24,6 +25,10 @@ public record ConnectionActivity(Channel channel, RequestQueue inbox, PacedOutpu
   /** Linux's {@code struct tcp_info}, with the offsets of fields. Netty decodes only its start. */
   private static final RawUnixChannelOption TCP_INFO =
       new RawUnixChannelOption("TCP_INFO", 6, 11, 216);
+
+  /** Marks a connection without a socket whose client has closed its output. */
+  public static final AttributeKey<Boolean> INPUT_CLOSED =
+      AttributeKey.valueOf(ConnectionActivity.class, "input-closed");
 
   private static final int BACKOFF = 4;
   private static final int UNACKED = 24;
@@ -44,7 +49,9 @@ public record ConnectionActivity(Channel channel, RequestQueue inbox, PacedOutpu
 
   /** Whether the client has closed its output; it may still read replies. */
   public boolean isInputClosed() {
-    return channel instanceof DuplexChannel duplex && duplex.isInputShutdown();
+    return channel instanceof DuplexChannel duplex
+        ? duplex.isInputShutdown()
+        : channel.hasAttr(INPUT_CLOSED);
   }
 
   /** Like {@link #isInputClosed}, but it asks the kernel, which may know it earlier. */

@@ -208,6 +208,9 @@ class RouteNeedsTest extends HttpEdgeFixture {
             public void send(Bytes requests) {}
 
             @Override
+            public void closeOutput() {}
+
+            @Override
             public void close() {}
           };
         });

@@ -1,0 +1,24 @@
+package dev.memdi.edge.http;
+
+import com.typesafe.config.Config;
+import dev.memdi.edge.http.server.GeneratedPipelinesTest;
+import dev.memdi.tls.TestCertificates;
+import java.io.IOException;
+import java.net.Socket;
+import org.junit.jupiter.api.Tag;
+
+/** Pipelines behave as they do without TLS. */
+@Tag("long")
+class GeneratedPipelinesOverTlsTest extends GeneratedPipelinesTest {
+  private static final TestCertificates CERTIFICATES = TestCertificates.create();
+
+  @Override
+  public Config config() {
+    return CERTIFICATES.config();
+  }
+
+  @Override
+  public Socket connect() throws IOException {
+    return CERTIFICATES.client().getSocketFactory().createSocket("127.0.0.1", port());
+  }
+}
