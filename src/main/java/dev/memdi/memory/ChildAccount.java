@@ -2,10 +2,14 @@ package dev.memdi.memory;
 
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,7 +19,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>One reservation at a time has the <i>turn</i>, and may exceed the limit. So a request that is
  * larger than the limit runs too, and reservations that hold memory while they wait for more can't
- * block each other. Thread-safe. It takes its lock only while reservations wait.
+ * block each other. A {@link #part} has its own limit, queue and turn. Thread-safe. It takes its
+ * lock only while reservations wait.
  */
 public final class ChildAccount {
   private static final Logger LOG = LoggerFactory.getLogger(MemoryAccount.class);
@@ -25,20 +30,48 @@ public final class ChildAccount {
 
   private final MemoryAccount account;
   private final Use use;
+  private final @Nullable ChildAccount whole;
+  private final LongSupplier limit;
+  private final BooleanSupplier allowsTurn;
+  private final List<ChildAccount> parts = new CopyOnWriteArrayList<>();
   private final AtomicLong used = new AtomicLong();
   private final AtomicLong waits = new AtomicLong();
   private final AtomicLong refusals = new AtomicLong();
   private final AtomicBoolean isShort = new AtomicBoolean();
   private final NavigableSet<Reservation> waiting =
       new TreeSet<>(Comparator.comparingLong(reservation -> reservation.ticket));
-  private volatile boolean hasWaiters;
+  private volatile int waiters;
   private volatile @Nullable Reservation turn;
   private volatile @Nullable Reservation largest; // of those that have changed lately
   private long tickets;
 
   ChildAccount(MemoryAccount account, Use use) {
+    this(account, use, null, () -> account.limit(use), () -> true);
+  }
+
+  private ChildAccount(
+      MemoryAccount account,
+      Use use,
+      @Nullable ChildAccount whole,
+      LongSupplier limit,
+      BooleanSupplier allowsTurn) {
     this.account = account;
     this.use = use;
+    this.whole = whole;
+    this.limit = limit;
+    this.allowsTurn = allowsTurn;
+  }
+
+  /** Opens a part whose memory, waits and refusals count here too. Its turn begins alone. */
+  public ChildAccount part(LongSupplier limit, BooleanSupplier allowsTurn) {
+    ChildAccount part = new ChildAccount(account, use, this, limit, allowsTurn);
+    parts.add(part);
+    return part;
+  }
+
+  /** Opens an empty reservation. */
+  public Reservation reserve() {
+    return new Reservation(this);
   }
 
   public Use use() {
@@ -51,13 +84,13 @@ public final class ChildAccount {
 
   /** What it may hold at the moment. That changes with the data and the other children. */
   public long limit() {
-    return account.limit(use);
+    return limit.getAsLong();
   }
 
   /** Whether it has free memory for that many more bytes, and nobody waits for them. */
   public boolean fits(long more) {
     long wanted = used() + more;
-    return !hasWaiters && wanted <= limit();
+    return waiters == 0 && wanted <= limit();
   }
 
   /**
@@ -102,8 +135,13 @@ public final class ChildAccount {
     }
   }
 
+  /** Whether a reservation waits here or in a part. */
   boolean hasWaiters() {
-    return hasWaiters;
+    return waiters > 0 || parts.stream().anyMatch(ChildAccount::hasWaiters);
+  }
+
+  public int waiters() {
+    return waiters;
   }
 
   boolean hasTurn(Reservation reservation) {
@@ -111,17 +149,35 @@ public final class ChildAccount {
   }
 
   void add(long bytes) {
-    used.addAndGet(bytes);
+    count(bytes);
     if (bytes > 0) {
       account.checkIfNeeded();
-    } else if (hasWaiters) {
+    } else {
+      (whole == null ? this : whole).grantAll();
+    }
+  }
+
+  private void count(long bytes) {
+    used.addAndGet(bytes);
+    if (whole != null) {
+      whole.count(bytes);
+    }
+  }
+
+  void grantAll() {
+    if (waiters > 0) {
       grant();
     }
+    parts.forEach(ChildAccount::grantAll);
+  }
+
+  private boolean isTurnFree() {
+    return turn == null && (whole == null || used() == 0) && allowsTurn.getAsBoolean();
   }
 
   /** Returns false if another reservation has the turn, or waits for it. */
   public synchronized boolean takeTurn(Reservation reservation) {
-    if (turn == null && waiting.isEmpty()) {
+    if (waiting.isEmpty() && isTurnFree()) {
       turn = reservation;
       reservation.ticket = ++tickets;
     }
@@ -141,15 +197,17 @@ public final class ChildAccount {
     reservation.wanted = bytes;
     reservation.whenGranted = null;
     boolean isNew = waiting.add(reservation);
-    hasWaiters = true; // before the check, so that no release in between is missed
+    waiters = waiting.size(); // before the check, so that no release in between is missed
     grant();
     if (!waiting.contains(reservation)) {
       return true;
     }
     reservation.whenGranted = whenGranted;
-    if (isNew) {
+    account.checkSoon();
+    if (isNew && whole == null) {
       waited();
-      account.checkIfNeeded();
+    } else if (isNew && whole != null && whole.used() - used() >= whole.limit()) {
+      whole.waited(); // below that, a part only paces its work
     }
     return false;
   }
@@ -164,24 +222,24 @@ public final class ChildAccount {
     return waited;
   }
 
-  synchronized void grant() {
+  private synchronized void grant() {
     while (!waiting.isEmpty()) {
       Reservation next = waiting.first();
       if (used() + next.wanted - next.bytes() > limit() && !hasTurn(next)) {
-        if (turn != null) {
+        if (!isTurnFree()) {
           break;
         }
         turn = next;
       }
       waiting.remove(next);
-      used.addAndGet(next.raiseTo(next.wanted));
+      count(next.raiseTo(next.wanted));
       Runnable whenGranted = next.whenGranted;
       next.whenGranted = null;
       if (whenGranted != null) {
         whenGranted.run();
       }
     }
-    hasWaiters = !waiting.isEmpty();
+    waiters = waiting.size();
   }
 
   public long waits() {
@@ -200,8 +258,9 @@ public final class ChildAccount {
   }
 
   public void refused() {
-    refusals.incrementAndGet();
-    logShortage();
+    ChildAccount child = whole == null ? this : whole;
+    child.refusals.incrementAndGet();
+    child.logShortage();
   }
 
   private void logShortage() {

@@ -3,15 +3,9 @@ package dev.memdi.memory;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.codec.MessageCopies;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
-import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,37 +34,10 @@ public final class HeapGuard {
   /** If all connections hold a smaller share of the heap, closing them would not help. */
   private static final double NEGLIGIBLE = 0.02;
 
-  /** A connection may always retain less. */
-  private static final int MIN_RECALLED = 16 << 10;
-
   /** An older reading needs a new GC, which a node that refuses requests may never trigger. */
   private static final long FRESH_NANOS = Duration.ofSeconds(1).toNanos();
 
   private static final long LOG_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
-
-  /** A client's connection, in any protocol. Its methods are thread-safe. */
-  public interface Connection {
-    /** The heap that closing it would free. */
-    long heapBytes();
-
-    /** The part that lasts while it is idle, and that the account may recall. */
-    default long stateBytes() {
-      return heapBytes();
-    }
-
-    boolean isAnonymous();
-
-    void closeSoon();
-  }
-
-  /** Learns the size of the heap after each collection. */
-  interface Listener {
-    /**
-     * @param isLive whether the size includes little or no garbage
-     * @param isNearlyFull whether the guard acts
-     */
-    void measured(long bytes, boolean isLive, boolean isNearlyFull);
-  }
 
   private record Reading(long used, long max, long at) {
     boolean exceeds(double share) {
@@ -78,11 +45,7 @@ public final class HeapGuard {
     }
   }
 
-  private record Weighed(Connection connection, boolean anonymous, long bytes) {}
-
-  private final Listener listener;
-  private final LongPredicate isLent; // whether a resharding has the memory for such a request
-  private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
+  private final MemoryAccount account;
   private final LongAdder refusals = new LongAdder();
   private final LongAdder disconnects = new LongAdder();
   private volatile LongSupplier nanos = () -> 0;
@@ -93,13 +56,8 @@ public final class HeapGuard {
   private long loggedAt;
   private long closedAt;
 
-  public HeapGuard() {
-    this((_, _, _) -> {}, _ -> false);
-  }
-
-  HeapGuard(Listener listener, LongPredicate isLent) {
-    this.isLent = isLent;
-    this.listener = listener;
+  HeapGuard(MemoryAccount account) {
+    this.account = account;
   }
 
   /** {@code collect} asks for a garbage collection, and must not block. */
@@ -115,14 +73,6 @@ public final class HeapGuard {
     failIndexes = indexes;
   }
 
-  public void add(Connection connection) {
-    connections.add(connection);
-  }
-
-  public void remove(Connection connection) {
-    connections.remove(connection);
-  }
-
   /**
    * Records the heap usage after a collection of all generations.
    *
@@ -134,15 +84,15 @@ public final class HeapGuard {
 
     nearlyFull = now.exceeds(NEARLY_FULL) ? now : null;
     if (nearlyFull == null) {
-      listener.measured(used, complete, false);
+      account.measured(used, complete, false);
       return;
     }
     boolean staysCritical = now.exceeds(CRITICAL) && before != null && before.exceeds(CRITICAL);
     isCertain = complete || staysCritical; // a concurrent cycle keeps what is allocated meanwhile
-    listener.measured(used, isCertain, isCertain);
+    account.measured(used, isCertain, isCertain);
     // The memory of closed connections shows only after a while, or after a complete collection.
     if (complete || (staysCritical && now.at - closedAt >= FRESH_NANOS)) {
-      long left = now.used - closeHeaviest(now);
+      long left = now.used - closeConnections(now);
       if (staysCritical && left > CRITICAL * max) {
         closedAt = now.at;
         failIndexes.accept(left - (long) (NEARLY_FULL * max));
@@ -155,7 +105,7 @@ public final class HeapGuard {
    * nearly-full state. A high value requests a collection.
    */
   public synchronized void bounded(long used, long max) {
-    listener.measured(used, false, false);
+    account.measured(used, false, false);
     if (used > NEARLY_FULL * max) {
       collect.run();
 
@@ -170,58 +120,27 @@ public final class HeapGuard {
   }
 
   /** Returns the bytes that the closed connections held. */
-  private long closeHeaviest(Reading heap) {
-    List<Weighed> closed =
-        close(
-            Connection::heapBytes,
-            heap.used - (long) (TARGET * heap.max),
-            (long) (NEGLIGIBLE * heap.max));
-    long freed = closed.stream().mapToLong(Weighed::bytes).sum();
-    if (!closed.isEmpty()) {
+  private long closeConnections(Reading heap) {
+    long excess = heap.used - (long) (TARGET * heap.max);
+    var closed = account.connections().relieve(excess, (long) (NEGLIGIBLE * heap.max));
+    if (closed.connections() > 0) {
       closedAt = heap.at;
-      disconnects.add(closed.size());
+      disconnects.add(closed.connections());
       LOG.warn(
           "the heap is nearly full ({} of {} MiB after a collection): closed the {} heaviest"
               + " connections, which held {} MiB. Raise the heap (-Xmx), or lower"
               + " memdi.limits.memory",
           heap.used >> 20,
           heap.max >> 20,
-          closed.size(),
-          freed >> 20);
+          closed.connections(),
+          closed.bytes() >> 20);
     }
-    return freed;
-  }
-
-  /** Frees memory that the account recalls. Returns the number of closed connections. */
-  int closeLargest(long bytes) {
-    return close(each -> each.stateBytes() < MIN_RECALLED ? 0 : each.stateBytes(), bytes, 0).size();
-  }
-
-  /** Closes anonymous and large connections first, until the rest hold only {@code spared}. */
-  private List<Weighed> close(ToLongFunction<Connection> weight, long wanted, long spared) {
-    List<Weighed> all =
-        connections.stream()
-            .map(each -> new Weighed(each, each.isAnonymous(), weight.applyAsLong(each)))
-            .filter(each -> each.bytes > 0)
-            .sorted(
-                Comparator.comparing(Weighed::anonymous)
-                    .thenComparingLong(Weighed::bytes)
-                    .reversed())
-            .toList();
-    long left = Math.min(wanted, all.stream().mapToLong(Weighed::bytes).sum() - spared);
-    int closed = 0;
-    while (left > 0) {
-      Weighed next = all.get(closed++);
-      connections.remove(next.connection);
-      next.connection.closeSoon();
-      left -= next.bytes;
-    }
-    return all.subList(0, closed);
+    return closed.bytes();
   }
 
   /** Whether a request of that size must be refused. A full heap counts and logs that. */
   public boolean refuses(long bytes) {
-    if (bytes > SMALL && isLent.test(bytes)) {
+    if (bytes > SMALL && account.hasLentMemoryFor(bytes)) {
       return true;
     }
     Reading heap = bytes > SMALL ? nearlyFull : null;

@@ -2,13 +2,12 @@ package dev.memdi.memory;
 
 import dev.memdi.api.codec.MessageCopies;
 import dev.memdi.table.HeapUse;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Pays for the requests of one connection, in any protocol, and decides whether it may read more.
- * Input that can't be paid for stays in its socket. A client that stalls while others wait first
- * loses what it has paid in advance, and then its connection. Thread-safe.
+ * Input that can't be paid for stays in its socket. A client that stalls while others wait loses
+ * what it has paid in advance. It is a part of a {@link ConnectionAccount}. Thread-safe.
  */
 public final class Intake {
   /** Less is a part of the connection's own memory. So small requests never wait or count. */
@@ -25,52 +24,31 @@ public final class Intake {
   /** What each word of a command takes beside its bytes. */
   public static final int WORD_BYTES = 64;
 
-  /** A client is slow if it moves less than {@link #PROGRESS} bytes in this many checks. */
-  static final int SLOW_CHECKS = 16;
-
-  static final int PROGRESS = 256 << 10;
-
   /** The connection. Its methods run on its event loop. */
   public interface Source {
     /** It may read again. */
     void resume();
 
-    /** It has stalled, and must be closed. */
-    void drop();
-
     /** Whether its requests can't end before the client sends more. */
     boolean awaitsSender();
-
-    /** Whether its requests can't end before the client reads its replies. */
-    default boolean awaitsReader() {
-      return false;
-    }
   }
 
-  private final MemoryAccount account;
+  volatile long held;
+
+  private final ConnectionAccount connection;
   private final Reservation reservation;
   private final Source source;
-  private final Executor loop;
   private final Runnable resume;
-
-  private final AtomicLong moved = new AtomicLong();
-  private volatile long held;
+  private final AtomicLong received = new AtomicLong(); // since the last check
   private volatile long advance; // the size to which the reservation has grown ahead of the input
-  private boolean isWatched;
   private volatile boolean closed;
-  private volatile boolean isCheckDue;
-  // only the checks use these
-  private long movedAtCheck;
-  private long movedAtProgress;
-  private int checks;
 
-  /** {@code loop} runs tasks on the connection's event loop. */
-  public Intake(MemoryAccount account, Executor loop, Source source) {
-    this.account = account;
-    this.reservation = account.reserve(Use.REQUESTS);
+  public Intake(ConnectionAccount connection, Source source) {
+    this.connection = connection;
+    this.reservation = connection.node.reserve(Use.REQUESTS);
     this.source = source;
-    this.loop = loop;
-    this.resume = () -> loop.execute(source::resume);
+    this.resume = () -> connection.socket.onLoop(source::resume);
+    connection.intake = this;
   }
 
   /**
@@ -107,26 +85,24 @@ public final class Intake {
 
   private synchronized void count(long bytes) {
     held = bytes;
-    checks = bytes == 0 ? 0 : checks;
     reservation.set(Math.max(bytes, advance));
     if (closed && bytes == 0) {
       giveBack();
-    } else if (!isWatched && !closed) {
-      isWatched = true;
-      account.intakes.add(this);
+    } else if (bytes > 0) {
+      connection.watch();
     }
   }
 
-  /** The client has sent or read that many bytes. */
+  /** The client has sent that many bytes. */
   public void moved(long bytes) {
     if (held > 0) {
-      moved.addAndGet(bytes);
+      received.addAndGet(bytes);
     }
   }
 
   /** Whether it may read while it has requests to execute. It never waits for that. */
   public boolean mayReadAhead() {
-    return held == 0 || advance > held || !isShort(account);
+    return held == 0 || advance > held || !isShort(connection.node);
   }
 
   /**
@@ -176,51 +152,29 @@ public final class Intake {
   /** It reads no more. Requests in flight keep their memory and turn until {@link #holds} ends. */
   public synchronized void close() {
     closed = true;
-    account.intakes.remove(this);
     advance = 0;
     var _ = reservation.stopWaiting();
     count(held);
   }
 
-  void checkSoon() {
-    if (!isCheckDue && reservation.bytes() > 0) {
-      isCheckDue = true;
-      loop.execute(this::check);
-    }
+  boolean hasMemory() {
+    return reservation.bytes() > 0;
   }
 
-  /** Counts turns of its loop instead of time, or a busy node would take its clients for slow. */
-  private synchronized void check() {
-    isCheckDue = false;
-    long now = moved.get();
-    boolean isSilent = now == movedAtCheck;
-    movedAtCheck = now;
-    boolean awaitsClient =
-        source.awaitsReader() || (source.awaitsSender() && !reservation.isWaiting());
-    if (isSilent && !awaitsClient && held < STEP) {
-      giveWay(); // a blocking command may wait for long, and so small a request needs no turn
-    }
-    if (reservation.bytes() == 0 || now - movedAtProgress >= PROGRESS || !awaitsClient) {
-      movedAtProgress = now;
-      checks = 0;
-      return;
-    }
-    boolean isOverdrawn = reservation.child().isOverdrawn();
-    if (++checks >= SLOW_CHECKS && held > 0 && (isOverdrawn || now == movedAtProgress)) {
-      checks = 0;
-      reservation.child().refused();
-      source.drop();
-    } else if (checks >= SLOW_CHECKS) {
-      movedAtProgress = now;
-      checks = 0;
-      giveWay();
-    } else if (isSilent && checks > 1 && !isOverdrawn) {
-      giveWay();
-    }
+  boolean awaitsSender() {
+    return hasMemory() && source.awaitsSender() && !reservation.isWaiting();
   }
 
-  private void giveWay() {
-    if (!reservation.isWaiting()) {
+  long takeReceived() {
+    return received.getAndSet(0);
+  }
+
+  /** Gives way to waiting clients. A blocking command may last, and a small one needs no turn. */
+  synchronized void checked(boolean isSilent, boolean awaitsClient) {
+    boolean pauses = awaitsClient ? connection.checks > 1 && !isFarOverLimit() : held < STEP;
+    if (reservation.child().hasWaiters()
+        && !reservation.isWaiting()
+        && (connection.isSlow() || (isSilent && pauses))) {
       ended();
     }
   }

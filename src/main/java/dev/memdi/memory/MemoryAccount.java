@@ -6,8 +6,6 @@ import dev.memdi.config.Settings;
 import dev.memdi.table.HeapUse;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -19,7 +17,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
 
 /** The account for a node's heap: its data, and a child for each other use. Thread-safe. */
 public final class MemoryAccount implements Extension {
-  /** The interval of the checks while requests wait, or while the data recalls memory. */
+  /** The interval of the checks while connections hold memory, or work waits for it. */
   static final Duration CHECK = Duration.ofMillis(250);
 
   /** Refuses a command that would fit if no resharding had borrowed memory. */
@@ -40,12 +38,12 @@ public final class MemoryAccount implements Extension {
       };
 
   final BiConsumer<Duration, Runnable> timer;
-  final Set<Intake> intakes = ConcurrentHashMap.newKeySet();
 
   private final List<ChildAccount> children =
       Stream.of(Use.values()).map(use -> new ChildAccount(this, use)).toList();
 
-  private final HeapGuard guard = new HeapGuard(this::measured, this::hasLentMemoryFor);
+  private final OpenConnections connections = new OpenConnections(this);
+  private final HeapGuard guard = new HeapGuard(this);
   private final AtomicBoolean checking = new AtomicBoolean();
   private volatile MemoryRules rules;
   private volatile long commandLimit;
@@ -222,7 +220,7 @@ public final class MemoryAccount implements Extension {
   }
 
   /** A size with garbage is only an upper bound, so it can only lower the scale. */
-  private void measured(long heapBytes, boolean isLive, boolean isNearlyFull) {
+  void measured(long heapBytes, boolean isLive, boolean isNearlyFull) {
     long tables = tableBytes();
     if (tables > rules.data() / 2) { // smaller ones would be lost in the node's other needs
       long others = children.stream().mapToLong(ChildAccount::used).sum() - loan();
@@ -261,6 +259,10 @@ public final class MemoryAccount implements Extension {
     return guard;
   }
 
+  public OpenConnections connections() {
+    return connections;
+  }
+
   public List<ChildAccount> children() {
     return children;
   }
@@ -272,7 +274,7 @@ public final class MemoryAccount implements Extension {
 
   /** Opens an empty reservation. */
   public Reservation reserve(Use use) {
-    return new Reservation(child(use));
+    return child(use).reserve();
   }
 
   long limit(Use use) {
@@ -315,25 +317,26 @@ public final class MemoryAccount implements Extension {
 
   /** Called when a child grows. Writes make some child grow, so this notices the data's growth. */
   void checkIfNeeded() {
-    if ((child(Use.REQUESTS).hasWaiters() || recalled() > 0)
-        && checking.compareAndSet(false, true)) {
+    if (!checking.get() && recalled() > 0) {
+      checkSoon();
+    }
+  }
+
+  void checkSoon() {
+    if (checking.compareAndSet(false, true)) {
       timer.accept(CHECK, this::check);
     }
   }
 
   private void check() {
-    ChildAccount requests = child(Use.REQUESTS);
-    if (requests.hasWaiters()) {
-      intakes.forEach(Intake::checkSoon);
-      requests.grant();
-    }
-    long recalled = recalled();
-    for (int i = recalled > 0 ? guard.closeLargest(recalled) : 0; i > 0; i--) {
-      child(Use.STATE).refused();
+    children.forEach(ChildAccount::grantAll); // a limit may have risen
+    connections.check();
+    if (recalled() > 0) {
+      connections.recall(recalled());
     }
     checking.set(false);
-    if (requests.hasWaiters()) {
-      checkIfNeeded();
+    if (connections.needsChecks() || children.stream().anyMatch(ChildAccount::hasWaiters)) {
+      checkSoon();
     }
   }
 }

@@ -38,6 +38,15 @@ public record MemoryRules(long heap, long data, long clientMemory) {
     return Math.max(1, Math.min(heap - OWN_NEEDS, (long) (MAX_FILL * heap)));
   }
 
+  /**
+   * The size from which the reservations and allowances of answers derive. It does not grow with
+   * the free memory, since they also pace the writes that add much data, whose memory does not come
+   * back.
+   */
+  public long pace() {
+    return clientMemory == NO_CAP ? heap / 10 : clientMemory;
+  }
+
   /** The part of the total at which the heap guard would already act. Only small heaps have it. */
   long beyondGuard() {
     return Math.max(0, total() + OWN_NEEDS - (long) (HeapGuard.NEARLY_FULL * heap));

@@ -6,8 +6,10 @@
  *       hold.
  *   <li>{@link dev.memdi.memory.MemoryAccount} has a {@link dev.memdi.memory.ChildAccount} for each
  *       use.
- *   <li>A {@link dev.memdi.memory.Reservation} pays a child for one thing. An {@link
- *       dev.memdi.memory.Intake} pays for the input of a connection, and pauses it.
+ *   <li>A {@link dev.memdi.memory.Reservation} pays a child for one thing.
+ *   <li>A {@link dev.memdi.memory.ConnectionAccount} holds those of one connection, and its {@link
+ *       dev.memdi.memory.Intake} pauses the input. {@link dev.memdi.memory.OpenConnections} closes
+ *       clients.
  *   <li>{@link dev.memdi.memory.HeapGuard} is the last guard, on the real heap.
  * </ul>
  */

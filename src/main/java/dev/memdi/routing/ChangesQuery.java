@@ -3,6 +3,7 @@ package dev.memdi.routing;
 import dev.memdi.api.Changes;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.resharding.Continuation;
+import dev.memdi.memory.Reservation;
 import dev.memdi.raft.ShardReplica;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +58,7 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
   private final TimerScheduler<Command> timers;
   private final ActorRef<Changes> answersTo;
   private final ClientMemory memory;
-  private ClientMemory.@Nullable AnswerSpace space;
+  private @Nullable Reservation space;
   private int asked;
   private long position; // no matching change lies between the requested revision and this one
   private boolean firstIsIdle; // the first replica holds the shard, and has no poll in flight
@@ -134,7 +135,7 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
     if (space == null && bytes > ClientMemory.SMALL) {
       ActorRef<Command> self = getContext().getSelf();
       space = memory.reserve(bytes, _ -> self.tell(new Granted()));
-      awaitsMemory = !space.isGranted();
+      awaitsMemory = space.bytes() == 0;
     }
     if (awaitsMemory) {
       timers.cancelAll();
@@ -153,7 +154,7 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
 
   private Behavior<Command> stopped() {
     if (space != null) {
-      space.releaseAfterHandover();
+      memory.releaseAfterHandover(space);
     }
     return this;
   }

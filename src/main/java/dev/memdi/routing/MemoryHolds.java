@@ -3,6 +3,7 @@ package dev.memdi.routing;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.Freeze;
+import dev.memdi.memory.Reservation;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
@@ -21,7 +22,8 @@ record MemoryHolds(
     if (requests.hold(pending, Hold.CLIENT_MEMORY)) {
       pending.releaseReservation();
       long bounded = Math.min(bytes, window.maxAnswerBytes());
-      pending.reserved(memory.reserve(bounded, _ -> whenGranted.accept(sequence)));
+      Reservation space = memory.reserve(bounded, _ -> whenGranted.accept(sequence));
+      pending.reserved(bounded, () -> memory.release(space));
     }
   }
 

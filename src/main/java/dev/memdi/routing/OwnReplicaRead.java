@@ -5,6 +5,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.codec.NumberedRead;
+import dev.memdi.memory.Reservation;
 import dev.memdi.raft.Replicator;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -34,7 +35,7 @@ final class OwnReplicaRead {
   private final ShardSession.ReadOwnReplica question;
   private final ActorRef<Replicator.Command> replicator;
   private final ClientMemory memory;
-  private ClientMemory.@Nullable AnswerSpace space; // for a large answer
+  private @Nullable Reservation space; // for a large answer
 
   private OwnReplicaRead(
       ActorContext<Command> context,
@@ -87,7 +88,7 @@ final class OwnReplicaRead {
     if (space == null && bytes > ClientMemory.SMALL) {
       ActorRef<Command> self = context.getSelf();
       space = memory.reserve(bytes, _ -> self.tell(new Granted()));
-      if (!space.isGranted()) {
+      if (space.bytes() == 0) {
         return Behaviors.same();
       }
     }
@@ -97,7 +98,7 @@ final class OwnReplicaRead {
 
   private Behavior<Command> release() {
     if (space != null) {
-      space.release();
+      memory.release(space);
     }
     return Behaviors.same();
   }

@@ -73,27 +73,24 @@ public record PartMemory(ClientMemory memory, Executor executor, Clock clock) {
                   if (clock.nanos() - since < MAX_WAIT.toNanos()) {
                     repeat(whole, sender, read, space);
                   } else {
-                    space.release();
+                    memory.release(space);
                     whole.complete(DROPPED);
                   }
                 }));
   }
 
-  private static void repeat(
-      Submission whole,
-      Sender sender,
-      BiConsumer<Submission, Sender> read,
-      ClientMemory.AnswerSpace space) {
+  private void repeat(
+      Submission whole, Sender sender, BiConsumer<Submission, Sender> read, Reservation space) {
     read.accept(
         whole
             .with(Pacing.EXEMPT)
             .onOutcome(outcome -> {
               whole.complete(outcome);
-              space.release();
+              memory.release(space);
             }),
         (shard, part) -> {
           if (isWhole(part)) {
-            space.release();
+            memory.release(space);
           }
           sender.send(shard, part);
         });

@@ -55,7 +55,8 @@ final class PendingOperation {
   private int unresolved;
   private long burst;
   private long sentAt;
-  private ClientMemory.@Nullable AnswerSpace reservation;
+  private long reservedBytes;
+  private Runnable release = () -> {};
   private @Nullable Refusal withdrawal;
   private @Nullable Outcome asRead;
 
@@ -168,14 +169,14 @@ final class PendingOperation {
 
   /** The size of its last reservation, whether granted or not; 0 if it has needed none. */
   long reservedBytes() {
-    return reservation == null ? 0 : reservation.bytes();
+    return reservedBytes;
   }
 
   /** Its allowance, if operations without a reservation get {@code usual} bytes. */
   long allowance(long usual) {
     return encoding != Encoding.PACED
         ? Allowance.ANY
-        : reservation == null ? usual : 2 * reservation.bytes();
+        : reservedBytes == 0 ? usual : 2 * reservedBytes;
   }
 
   /** Whether it may have popped elements that only this node can deliver. */
@@ -218,14 +219,13 @@ final class PendingOperation {
     return previous;
   }
 
-  void reserved(ClientMemory.AnswerSpace next) {
-    reservation = next;
+  void reserved(long bytes, Runnable release) {
+    reservedBytes = bytes;
+    this.release = release;
   }
 
   void releaseReservation() {
-    if (reservation != null) {
-      reservation.release();
-    }
+    release.run();
   }
 
   /** Adds a retry that the client has sent over another connection. Both get the outcome. */

@@ -12,6 +12,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.codec.NumberedRead;
 import dev.memdi.api.resharding.Retirement;
+import dev.memdi.memory.Reservation;
 import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.raft.Replicator;
 import dev.memdi.raft.ShardReplica;
@@ -54,7 +55,7 @@ public final class ReplicaReads {
   private final List<Peer> voters;
   private final ClientMemory memory;
   private final List<Copies.Copy> copies = new ArrayList<>();
-  private ClientMemory.@Nullable AnswerSpace space; // for the copies of a large value
+  private @Nullable Reservation space; // for the copies of a large value
   private boolean hasDropped;
 
   private ReplicaReads(
@@ -128,7 +129,7 @@ public final class ReplicaReads {
       ActorRef<Command> self = context.getSelf();
       space = memory.reserve(bytes * voters.size(), _ -> self.tell(new Granted()));
     }
-    return space.isGranted();
+    return space.bytes() > 0;
   }
 
   private Behavior<Command> end(Copies answer) {
@@ -138,7 +139,7 @@ public final class ReplicaReads {
 
   private Behavior<Command> release() {
     if (space != null) {
-      space.release();
+      memory.release(space);
     }
     return Behaviors.same();
   }

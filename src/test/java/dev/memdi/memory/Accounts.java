@@ -33,6 +33,11 @@ public final class Accounts {
     return new ClientMemory(cappedAt(limit), later);
   }
 
+  /** A connection whose client reads at once. */
+  public static ConnectionAccount connection(MemoryAccount account) {
+    return new FakeSocket(account, () -> {}).account;
+  }
+
   /** Takes the whole memory of a child, and its turn. So all others wait until the close. */
   public static Reservation fill(MemoryAccount account, Use use) {
     Reservation all = account.reserve(use);

@@ -12,18 +12,11 @@ class HeapGuardTest {
   private static final long HEAP = 1000 * MIB;
   private static final long SECOND = 1_000_000_000;
 
-  private final HeapGuard guard = new HeapGuard();
+  private final MemoryAccount account = Accounts.ample();
+  private final HeapGuard guard = account.guard();
   private final List<String> closed = new ArrayList<>();
   private long now;
   private int collections;
-
-  private record Client(String name, long heapBytes, boolean isAnonymous, List<String> closed)
-      implements HeapGuard.Connection {
-    @Override
-    public void closeSoon() {
-      closed.add(name);
-    }
-  }
 
   @BeforeEach
   void start() {
@@ -31,7 +24,9 @@ class HeapGuardTest {
   }
 
   private void connect(String name, long mebibytes, boolean anonymous) {
-    guard.add(new Client(name, mebibytes * MIB, anonymous, closed));
+    ConnectionAccount client = new FakeSocket(account, () -> closed.add(name)).account;
+    client.anonymousWhile(() -> anonymous);
+    client.state(anonymous).set(mebibytes * MIB);
   }
 
   @Test

@@ -193,32 +193,20 @@ class MemoryAccountTest {
         .allMatch(line -> line.getFormattedMessage().startsWith("the memory for requests is full"));
   }
 
-  private record Subscriber(Reservation state, List<String> events)
-      implements HeapGuard.Connection {
-    @Override
-    public long heapBytes() {
-      return state.bytes();
-    }
-
-    @Override
-    public boolean isAnonymous() {
-      return false;
-    }
-
-    @Override
-    public void closeSoon() {
-      events.add("closed " + state.bytes() / MIB);
-      state.close();
-    }
+  private void subscriber(long mebibytes) {
+    List<Reservation> state = new ArrayList<>();
+    Runnable close =
+        () -> {
+          events.add("closed " + mebibytes);
+          state.forEach(Reservation::close);
+        };
+    state.add(new FakeSocket(account, close).account.state(false));
+    state.getFirst().set(mebibytes * MIB);
   }
 
   @Test
   void growingDataClosesTheLargestClientsThatHaveBorrowedItsMemory() {
-    for (long mebibytes : List.of(20L, 60L, 30L)) {
-      Reservation state = account.reserve(Use.STATE);
-      state.set(mebibytes * MIB);
-      account.guard().add(new Subscriber(state, events));
-    }
+    List.of(20L, 60L, 30L).forEach(this::subscriber);
     assertThat(timers).as("while the memory is free").isEmpty();
 
     account.countData(() -> 112 * MIB);
@@ -231,9 +219,7 @@ class MemoryAccountTest {
 
   @Test
   void idleConnectionsCountTowardsWhatTheDataRecalls() {
-    Reservation state = account.reserve(Use.STATE);
-    state.set(45 * MIB);
-    account.guard().add(new Subscriber(state, events));
+    subscriber(45);
     account.countData(() -> 112 * MIB);
 
     account.reserve(Use.CONNECTIONS).set(45 * MIB);
@@ -245,7 +231,7 @@ class MemoryAccountTest {
 
   /** A connection whose client sends one request in pieces. */
   private final class Upload implements Intake.Source {
-    final Intake intake = new Intake(account, Runnable::run, this);
+    final Intake intake = new Intake(new FakeSocket(account, this::drop).account, this);
     final long size;
     long arrived;
     boolean reads = true;
@@ -277,8 +263,7 @@ class MemoryAccountTest {
       reads = true;
     }
 
-    @Override
-    public void drop() {
+    private void drop() {
       events.add("dropped " + arrived);
       end();
     }
@@ -385,13 +370,14 @@ class MemoryAccountTest {
 
   @Test
   void slowSenderIsDroppedFarAboveTheLimit() {
-    Upload slow = new Upload(MIB);
-    slow.send(5000);
+    Upload slow = new Upload(limit);
+    slow.send(limit / 4);
+    ring(MemoryAccount.CHECK, 1);
     IntStream.range(0, 4).forEach(_ -> account.reserve(Use.REQUESTS).set(limit));
     Accounts.fill(account, Use.REQUESTS);
     waiting("next", 1);
 
-    for (int i = 0; i < Intake.SLOW_CHECKS; i++) {
+    for (int i = 0; i < ConnectionAccount.SLOW_CHECKS; i++) {
       assertThat(slow.over).isFalse();
       slow.send(100);
       ring(MemoryAccount.CHECK, 1);
@@ -414,26 +400,36 @@ class MemoryAccountTest {
 
   @Test
   void stalledSenderLosesItsTurnAndLaterItsConnection() {
+    Upload stalled = new Upload(limit);
+    stalled.send(limit / 4);
     account.reserve(Use.REQUESTS).set(limit);
-    Upload stalled = new Upload(MIB);
     Upload next = new Upload(MIB);
     Upload last = new Upload(MIB);
-    List.of(stalled, next, last).forEach(upload -> upload.send(5000));
+    stalled.send(limit / 2);
+    List.of(next, last).forEach(upload -> upload.send(5000));
     assertThat(List.of(stalled.reads, next.reads)).containsExactly(true, false);
 
-    ring(MemoryAccount.CHECK, 2);
+    ring(MemoryAccount.CHECK, 3);
     assertThat(next.reads).isTrue();
     next.send(MIB);
-    ring(MemoryAccount.CHECK, 3 * Intake.SLOW_CHECKS);
+    ring(MemoryAccount.CHECK, 3 * ConnectionAccount.SLOW_CHECKS);
 
-    assertThat(events).as("not one that runs or waits").containsExactly("dropped 5000");
+    assertThat(events)
+        .as("not one that runs or waits")
+        .containsExactly("dropped " + stalled.arrived);
     assertThat(List.of(stalled.over, next.over, last.over)).containsExactly(true, false, false);
   }
 
   @Test
   void stalledSenderStaysWhileNobodyWaits() {
-    new Upload(MIB).send(5000);
+    Upload stalled = new Upload(3 * limit);
+    stalled.send(2 * limit);
 
-    assertThat(timers).isEmpty();
+    ring(MemoryAccount.CHECK, 3 * ConnectionAccount.SLOW_CHECKS);
+    assertThat(events).isEmpty();
+
+    stalled.end();
+    ring(MemoryAccount.CHECK, 1);
+    assertThat(timers).as("an idle node checks nothing").isEmpty();
   }
 }

@@ -102,7 +102,7 @@ class ChangesQueryTest {
     asked(first, 5).tell(large);
     pieces.awaitAssert(() -> assertThat(memory.waitingReads()).isOne());
     time.expectNoMessageFor(ChangesQuery.REPLICA_TIMEOUT.multipliedBy(3), pieces, second);
-    others.release();
+    others.close();
     asked(first, 5).tell(large);
 
     assertThat(pieces.receiveMessage()).isEqualTo(large);

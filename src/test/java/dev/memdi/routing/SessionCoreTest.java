@@ -38,6 +38,7 @@ import dev.memdi.command.RandomCalls;
 import dev.memdi.config.Settings;
 import dev.memdi.edge.http.data.ManualClock;
 import dev.memdi.memory.Accounts;
+import dev.memdi.memory.ConnectionAccount;
 import dev.memdi.memory.HeapGuard;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.MemoryRules;
@@ -98,7 +99,7 @@ class SessionCoreTest {
 
   @Test
   void largeReadWaitsForMemoryBeyondItsTimeoutAndIsNotRetriedEarly() {
-    ClientMemory.Account other = memory.open(_ -> {});
+    ConnectionAccount other = Accounts.connection(memory.account());
     other.hold(memory.limit(), 0);
     List<Outcome> outcomes = new ArrayList<>();
     Request get =
@@ -139,7 +140,7 @@ class SessionCoreTest {
   @Test
   void writeWithALargeAnswerWaitsWithoutHoldingTheFloorAndGetsANewNumber() {
     seeCluster(ClusterView.Node.LATEST);
-    ClientMemory.Account other = memory.open(_ -> {});
+    ConnectionAccount other = Accounts.connection(memory.account());
     other.hold(memory.limit(), 0);
     List<Outcome> outcomes = new ArrayList<>();
     assertThat(core.add(new Submission(pop(), outcomes::add).with(Pacing.WAIT), 0)).isEmpty();
@@ -719,7 +720,7 @@ class SessionCoreTest {
 
   @Test
   void smallRequestsPassALargeWriteThatWaitsForItsTurn() {
-    memory.open(_ -> {}).hold(memory.limit(), 0);
+    Accounts.connection(memory.account()).hold(memory.limit(), 0);
     SessionCore session = withLargeWrite();
 
     new Backlog(session, memory.account(), new ManualClock())
@@ -736,7 +737,7 @@ class SessionCoreTest {
     Outcome paused = new Outcome.Refused(Freeze.PAUSED);
     session.answered(new Answers(0, List.of(new Answers.Answer(2, paused))), 0);
     assertThat(memory.isTight()).isFalse();
-    memory.reserve(1000, _ -> granted.add(-1L)).release();
+    memory.reserve(1000, _ -> granted.add(-1L)).close();
     assertThat(granted).as("a reply gets room").endsWith(-1L);
 
     session.pollPause(1000 * MILLI);

@@ -15,6 +15,8 @@ import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteNumber;
 import dev.memdi.api.codec.Allowance;
+import dev.memdi.memory.Accounts;
+import dev.memdi.memory.ConnectionAccount;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Submission;
@@ -72,7 +74,7 @@ final class LargeAnswerClients implements ExtraClients {
   }
 
   private void fillMemory(Cluster.Life life) {
-    ClientMemory.Account slow = memory(life).open(_ -> {});
+    ConnectionAccount slow = Accounts.connection(memory(life).account());
     slow.hold(memory(life).limit(), 0);
     world.schedule(Duration.ofMillis(random.nextInt(1000)), slow::close);
   }

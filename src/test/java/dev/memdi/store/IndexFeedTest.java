@@ -23,6 +23,7 @@ import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.command.RandomCalls;
 import dev.memdi.engine.SimEngine;
+import dev.memdi.memory.Accounts;
 import dev.memdi.memory.HeapGuard;
 import dev.memdi.node.shard.OversizedIndexes;
 import dev.memdi.search.StoredIndex;
@@ -353,7 +354,7 @@ class IndexFeedTest {
     create("large", "d:");
     create("small", "d:1");
     settle();
-    HeapGuard guard = new HeapGuard();
+    HeapGuard guard = Accounts.ample().guard();
     guard.relievedBy(indexMemory::shedLargest);
     guard.collected(990_000, 1_000_000, true);
     settle();

@@ -1,7 +1,7 @@
 package dev.memdi.edge.output;
 
-import dev.memdi.memory.HeapGuard;
-import dev.memdi.memory.Reservation;
+import dev.memdi.memory.ConnectionAccount;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Use;
 import dev.memdi.routing.ClientMemory;
 import io.netty.buffer.ByteBuf;
@@ -18,24 +18,22 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Passes a connection's output to its socket in slices, as the socket takes them, and counts the
- * rest in {@link ClientMemory}. Netty alone would copy all of it to direct memory at once. The
- * channel is not writable while output waits here.
+ * rest in its {@link ConnectionAccount}. Netty alone would copy all of it to direct memory at once.
+ * The channel is not writable while output waits here.
  *
  * <p>It takes a {@link ByteBuf}, a {@code byte[]} that other connections may share, or a {@link
  * Source}. Runs on the channel's thread.
  */
-public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard.Connection {
+public final class PacedOutput extends ChannelDuplexHandler implements ConnectionAccount.Socket {
   private static final Logger LOG = LoggerFactory.getLogger(PacedOutput.class);
 
   private static final int SLICE = 64 << 10;
-  private static final int CHECK_MILLIS = 250;
 
   /** Time for a round trip to the client: see {@link #probe}. */
   private static final int PROBE_MILLIS = 100;
@@ -67,31 +65,25 @@ public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard
 
   private final Channel channel;
   private final String protocol;
-  private final ClientMemory.Account account;
+  private final ConnectionAccount account;
   private final Deque<Piece> queue = new ArrayDeque<>(0);
   private volatile long unsent; // of the queue
   private long ownBytes; // of the queue
   private long elsewhere;
   private long queued;
-  private long counted;
-  private long countedQueued;
   private long moved;
   private long turnBegin; // a value of moved
   private long fromSource; // by the first in the queue, up to its estimate
   private LongConsumer sent = _ -> {};
   private BooleanSupplier isBusy = () -> false;
-  private volatile LongSupplier otherBytes = () -> 0;
-  private volatile LongSupplier stateBytes = () -> 0;
-  private volatile BooleanSupplier isAnonymous = () -> false;
   private boolean sending;
   private boolean writing;
-  private boolean checking;
   private boolean probing;
 
-  private PacedOutput(Channel channel, String protocol, ClientMemory memory) {
+  private PacedOutput(Channel channel, String protocol, int idleBytes, MemoryAccount memory) {
     this.channel = channel;
     this.protocol = protocol;
-    this.account = memory.open(this::disconnectSoon);
+    this.account = new ConnectionAccount(memory, idleBytes, this);
   }
 
   /**
@@ -101,18 +93,13 @@ public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard
    */
   public static PacedOutput of(
       Channel channel, String protocol, int idleBytes, ClientMemory memory) {
-    Reservation idle = memory.account().reserve(Use.CONNECTIONS);
-    idle.set(idleBytes);
-    PacedOutput output = new PacedOutput(channel, protocol, memory);
-    memory.guard().add(output);
-    channel
-        .closeFuture()
-        .addListener(_ -> {
-          memory.guard().remove(output);
-          output.discard();
-          idle.close();
-        });
+    PacedOutput output = new PacedOutput(channel, protocol, idleBytes, memory.account());
+    channel.closeFuture().addListener(_ -> output.discard());
     return output;
+  }
+
+  public ConnectionAccount account() {
+    return account;
   }
 
   /** The bytes that the socket has not taken yet. Thread-safe. */
@@ -130,7 +117,7 @@ public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard
     return buffer == null ? 0 : buffer.totalPendingWriteBytes(); // null once it is closed
   }
 
-  /** The bytes that the client has read so far. */
+  @Override
   public long moved() {
     return moved;
   }
@@ -145,49 +132,7 @@ public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard
     this.isBusy = isBusy;
   }
 
-  /** Tells the {@link HeapGuard} what the connection holds beside its output. */
-  public void describe(
-      LongSupplier otherBytes, LongSupplier stateBytes, BooleanSupplier isAnonymous) {
-    this.stateBytes = stateBytes;
-    this.otherBytes = otherBytes;
-    this.isAnonymous = isAnonymous;
-  }
-
-  @Override
-  public long heapBytes() {
-    return account.held() + otherBytes.getAsLong();
-  }
-
-  @Override
-  public long stateBytes() {
-    return stateBytes.getAsLong();
-  }
-
-  @Override
-  public boolean isAnonymous() {
-    return isAnonymous.getAsBoolean();
-  }
-
-  @Override
-  public void closeSoon() {
-    onThread(this::closeNow);
-  }
-
-  /** Closes a client that holds the memory for requests and does not continue. Thread-safe. */
-  public void closeStalled() {
-    LOG.warn(
-        "disconnected the slow {} client at {}: its requests have stalled while others wait for their memory",
-        protocol,
-        channel.remoteAddress());
-    closeSoon();
-  }
-
-  /** See {@link ClientMemory.Account#getsMessages}. */
-  public void getsMessages() {
-    account.getsMessages();
-  }
-
-  /** Sets the memory outside of this handler: see {@link ClientMemory.Account#hold}. */
+  /** Sets the memory outside of this handler: see {@link ConnectionAccount#hold}. */
   public void holdElsewhere(long output, long queued) {
     if (output != elsewhere || queued != this.queued) {
       this.elsewhere = output;
@@ -273,7 +218,7 @@ public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard
       send(context);
     }
     if (writing && channel.isWritable()) { // HTTP/2 would write into the middle of its frame
-      onThread(context::fireChannelWritabilityChanged);
+      onLoop(context::fireChannelWritabilityChanged);
     } else {
       context.fireChannelWritabilityChanged();
     }
@@ -348,35 +293,21 @@ public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard
   /** Counts in steps, so that small replies never touch what all threads share. */
   private void count() {
     long output = (ownBytes + elsewhere + inChannel()) / ClientMemory.SMALL * ClientMemory.SMALL;
-    long waiting = queued / ClientMemory.SMALL * ClientMemory.SMALL;
-    if (output != counted || waiting != countedQueued) {
-      counted = output;
-      countedQueued = waiting;
-      account.hold(output, waiting);
-    }
-    if ((output + waiting > 0 || !queue.isEmpty()) && !checking && channel.isOpen()) {
-      checking = true;
-      var _ = channel.eventLoop().schedule(this::check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
-    }
+    account.hold(output, queued / ClientMemory.SMALL * ClientMemory.SMALL);
   }
 
-  private void check() {
-    checking = false;
+  @Override
+  public boolean awaitsReader() {
     if (isBusy.getAsBoolean()) {
       channel.flush(); // the replies before an EXEC are held back, which is not the client's fault
     }
     count();
-    if (unsent() == 0 && isBusy.getAsBoolean()) {
-      moved += ClientMemory.PROGRESS;
-    }
-    account.check(moved);
+    boolean isExcused = unsent() == 0 && isBusy.getAsBoolean();
+    return !channel.isWritable() || (account.bytes(Use.REPLIES) > 0 && !isExcused);
   }
 
-  private void disconnectSoon(long held) {
-    onThread(() -> disconnect(held));
-  }
-
-  private void onThread(Runnable task) {
+  @Override
+  public void onLoop(Runnable task) {
     try {
       channel.eventLoop().execute(task);
     } catch (RejectedExecutionException e) {
@@ -384,18 +315,17 @@ public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard
     }
   }
 
-  private void disconnect(long held) {
-    LOG.warn(
-        "disconnected the slow {} client at {}: it held {} bytes, and the memory for replies"
-            + " is full",
-        protocol,
-        channel.remoteAddress(),
-        held);
-    closeNow();
-  }
-
   /** Closes past the handlers of TLS and gRPC, which would wait for the client. */
-  private void closeNow() {
+  @Override
+  public void close(@Nullable Use use, long bytes) {
+    if (use != null && use != Use.STATE) {
+      LOG.warn(
+          "disconnected the slow {} client at {}: it held {} bytes, and the memory for {} is full",
+          protocol,
+          channel.remoteAddress(),
+          bytes,
+          use.label());
+    }
     ChannelHandlerContext first = channel.pipeline().firstContext();
     var _ = first == null ? channel.close() : first.close();
   }

@@ -7,7 +7,6 @@ import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.protocol.RequestQueue;
-import dev.memdi.routing.ClientMemory;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +23,9 @@ final class ClientOutput {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
   private static final int FEW_MESSAGES = 4 << 10; // bytes
+
+  /** What a client must read in each {@code slow-reader} period. */
+  private static final int PROGRESS = 1 << 20;
 
   private final RespBackend backend;
   private final ChannelHandlerContext context;
@@ -63,11 +65,11 @@ final class ClientOutput {
       disconnect("reads messages too slowly: more than " + limit + " bytes are waiting");
       return;
     }
-    if (backend.memory().isOverrun() && holdsOwnCopies()) {
+    if (backend.memory().account().connections().isOverrun() && holdsOwnCopies()) {
       disconnect("gets messages that it has not read, and the memory for replies is full");
       return;
     }
-    output.getsMessages();
+    output.account().getsMessages();
     if (replies.defer(push)) {
       countMemory();
       return;
@@ -141,7 +143,7 @@ final class ClientOutput {
     if (!context.channel().isActive() || context.channel().isWritable()) {
       return;
     }
-    if (output.moved() - movedBefore >= ClientMemory.PROGRESS) {
+    if (output.moved() - movedBefore >= PROGRESS) {
       watchStall();
     } else {
       disconnect(

@@ -55,7 +55,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     OTHER_NODES,
     CLOSED,
     PUBLISH_RATE,
-    /** See {@link ClientMemory#isOverrun}. */
+    /** See {@link dev.memdi.memory.OpenConnections#isOverrun}. */
     EVICTED_CLIENTS,
     /** The next command needs a permission that depends on users which the node has not read. */
     USERS,
@@ -81,8 +81,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private final String keyspace;
   private final int database;
   private final long openedAt;
-  private final Intake intake;
-  private final RequestQueue inbox;
+  private @Nullable RequestQueue inbox;
   private volatile @Nullable ChannelHandlerContext active;
   private long idleSeconds;
   private long pauseMillis;
@@ -113,44 +112,20 @@ final class Connection extends ChannelInboundHandlerAdapter {
     this.openedAt = backend.clock().nanos();
     this.backend = backend;
     this.node = node;
-    this.intake =
-        new Intake(backend.memory().account(), task -> onThread(opened(active), task), new Input());
-    this.inbox =
-        new RequestQueue(
-            backend.settings(),
-            backend.live()::limits,
-            backend.memory().account(),
-            intake,
-            this::isUnauthenticated);
   }
 
   /** What the {@link Intake} asks and tells. */
   private final class Input implements Intake.Source {
-    private long readBefore;
-
     @Override
     public void resume() {
       updateReading(opened(active));
     }
 
     @Override
-    public void drop() {
-      client().stats().connection().output().closeStalled();
-    }
-
-    @Override
     public boolean awaitsSender() {
       return client().stats().waiting().isPresent()
-          ? inbox.parsed() + inbox.unparsed() > ClientMemory.SMALL // it may block for ever
-          : !(replies().isBusy() || inbox.hasWork());
-    }
-
-    @Override
-    public boolean awaitsReader() {
-      long read = client().stats().connection().output().moved();
-      intake.moved(read - readBefore);
-      readBefore = read;
-      return !opened(active).channel().isWritable();
+          ? inbox().parsed() + inbox().unparsed() > ClientMemory.SMALL // it may block for ever
+          : !(replies().isBusy() || inbox().hasWork());
     }
   }
 
@@ -160,6 +135,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
     GuardedNode access = node.apply(context.channel());
     PacedOutput paced = PacedOutput.of(context.channel(), "Redis", IDLE_BYTES, backend.memory());
     context.pipeline().addBefore(context.name(), null, paced);
+    RequestQueue inbox =
+        new RequestQueue(
+            backend.settings(),
+            backend.live()::limits,
+            backend.memory().account(),
+            new Intake(paced.account(), new Input()),
+            this::isUnauthenticated);
+    this.inbox = inbox;
     Client opened =
         new Client(
             backend.clients().nextId(backend.clock().epochMillis()),
@@ -179,7 +162,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 backend.settings().limits().sessionPendingBytes(),
                 () -> onThread(context, () -> pushAnswers(context))),
             () -> close(context),
-            new ConnectionMemory(backend.memory().account(), this::stateBytes, this::isAnonymous));
+            new ConnectionMemory(
+                paced.account().state(false),
+                paced.account().state(true),
+                this::stateBytes,
+                this::isAnonymous));
     opened.selectDatabase(database);
     client = opened;
     held = new HeldOutput(context, backend.clients().peers(), () -> advance(context));
@@ -196,7 +183,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     pipeline = commands;
     paced.countSentBy(backend.statistics().output()::add);
     paced.excuseWhile(commands.replies()::isBusy);
-    paced.describe(this::bytesBesideOutput, opened.memory()::bytes, this::isUnauthenticated);
+    paced.account().anonymousWhile(this::isUnauthenticated);
     gracefulClose = new GracefulClose(context, inbox, commands.replies(), opened);
     output = new ClientOutput(backend, context, inbox, commands.replies(), opened, gracefulClose);
     backend.clients().add(opened);
@@ -205,10 +192,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) throws Exception {
-    inbox.close();
     if (client == null) {
       return;
     }
+    inbox().close();
     client().cancelBlocking();
     output().endStall();
     replies().closed();
@@ -252,10 +239,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     return client().stateBytes(client().isSubscribed() ? backend.clients().nodes() : 1);
   }
 
-  /** Only anonymous clients are closed for the mere existence of their connections. */
-  private long bytesBesideOutput() {
-    long own = isUnauthenticated() ? IDLE_BYTES : 0;
-    return own + inbox.parsed() + inbox.unparsed() + inbox.ofListener() + client().memory().bytes();
+  private RequestQueue inbox() {
+    return opened(inbox);
   }
 
   private Client client() {
@@ -296,10 +281,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return;
       }
       boolean wasPaused = !context.channel().config().isAutoRead();
-      inbox.append(more);
+      inbox().append(more);
       // Netty reads all that a closed socket has left, whether the connection is paused or not.
-      if (wasPaused && intake.isOverdrawn() && client().stats().connection().hasPeerClosed()) {
-        inbox.dropForLackOfMemory();
+      if (wasPaused && inbox().isOverdrawn() && client().stats().connection().hasPeerClosed()) {
+        inbox().dropForLackOfMemory();
       }
     } finally {
       more.release();
@@ -312,7 +297,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   private boolean hasMemoryToRead(ChannelHandlerContext context) {
-    return inbox.hasMemoryToRead(context.channel().isWritable(), replies().isBusy());
+    return inbox().hasMemoryToRead(context.channel().isWritable(), replies().isBusy());
   }
 
   private void updateReading(ChannelHandlerContext context) {
@@ -333,9 +318,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   /** Keeps reading from a blocked client, to notice when it disconnects. */
   private boolean shouldRead(ChannelHandlerContext context) {
-    return inbox.shouldRead(context.channel().isWritable())
+    return inbox().shouldRead(context.channel().isWritable())
         || (client().stats().waiting().isPresent()
-            && (inbox.shouldRead(true) || inbox.shouldRead(false)));
+            && (inbox().shouldRead(true) || inbox().shouldRead(false)));
   }
 
   @Override
@@ -449,11 +434,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
       return Wait.UNREAD_REPLIES;
     } else if (opened(held).isHeld()) {
       return Wait.OTHER_NODES;
-    } else if (inbox.isClosed() || !context.channel().isActive()) {
+    } else if (inbox().isClosed() || !context.channel().isActive()) {
       return Wait.CLOSED;
     } else if (client().node().publishesTooFast()) {
       return Wait.PUBLISH_RATE;
-    } else if (backend.memory().isOverrun()) {
+    } else if (backend.memory().account().connections().isOverrun()) {
       return Wait.EVICTED_CLIENTS;
     } else if (needsUsers()) {
       return Wait.USERS;
@@ -464,7 +449,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private boolean needsPrimary() {
     return backend.outages().expectsPrimary()
         && primaryPolls < MAX_PRIMARY_POLLS
-        && inbox.hasRequest()
+        && inbox().hasRequest()
         && (backend.sentinels().isOwnPort()
             || pipeline().isNext(name -> name.startsWith("sentinel|")));
   }
@@ -473,10 +458,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     return backend.access().isWaiting()
         && !hasWaitedForUsers
         && client().node().user().isWaiting()
-        && inbox.hasRequest()
+        && inbox().hasRequest()
         && backend
             .commands()
-            .find(inbox.first().words())
+            .find(inbox().first().words())
             .filter(command -> !client().node().meets(command.needs()))
             .isPresent();
   }
@@ -486,7 +471,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (pipeline().startPlainSets()) {
       return;
     }
-    if (inbox.hasRequest()) {
+    if (inbox().hasRequest()) {
       if (!pipeline().nextIsPaused()) {
         pauseMillis = 0;
         pipeline().startBatch();
@@ -494,8 +479,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         replies().flushSoon(); // the replies of an open transaction
         advanceAfter(nextPause(), context);
       }
-    } else if (inbox.protocolError().isPresent()) {
-      refuse(inbox.protocolError().get());
+    } else if (inbox().protocolError().isPresent()) {
+      refuse(inbox().protocolError().get());
     } else if (client().stats().connection().isInputClosed()) {
       end(context);
     }
@@ -555,21 +540,21 @@ final class Connection extends ChannelInboundHandlerAdapter {
       output().push(invalidations);
     }
     gracefulClose().closeIfDone();
-    if (inbox.isClosed()) {
+    if (inbox().isClosed()) {
       return;
     }
     if (client().isClosing()) {
       end(context);
       return;
     }
-    inbox.resume();
-    if (inbox.shouldResumeReading()) {
+    inbox().resume();
+    if (inbox().shouldResumeReading()) {
       updateReading(context);
     }
     if (pipeline().nextEndsTransaction()) {
       advance(context); // in a task, its write would miss the burst of this iteration
-    } else if (!inbox.isEmpty()
-        || inbox.protocolError().isPresent()
+    } else if (!inbox().isEmpty()
+        || inbox().protocolError().isPresent()
         || client().stats().connection().isInputClosed()) {
       onThread(context, () -> advance(context)); // queued, so that other connections get their turn
     }
@@ -577,7 +562,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   /** Closes the connection after the pending replies. */
   private void end(ChannelHandlerContext context) {
-    inbox.close();
+    inbox().close();
     var _ =
         context.writeAndFlush(context.alloc().buffer(0)).addListener(ChannelFutureListener.CLOSE);
   }

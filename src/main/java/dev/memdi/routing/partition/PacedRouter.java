@@ -108,7 +108,7 @@ public final class PacedRouter extends PinnedRouter {
                   submission
                       .with(Pacing.EXEMPT)
                       .onOutcome(outcome -> {
-                        reservation.release();
+                        memory.release(reservation);
                         submission.complete(outcome);
                       });
               executor.execute(() -> sendUnlessDropped(retry, deadline));

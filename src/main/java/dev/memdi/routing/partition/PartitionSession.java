@@ -12,6 +12,7 @@ import dev.memdi.leaderless.data.PartitionHistory;
 import dev.memdi.leaderless.data.PartitionSnapshot;
 import dev.memdi.leaderless.log.PartitionLogMessage;
 import dev.memdi.leaderless.message.PartitionCommand;
+import dev.memdi.memory.Reservation;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.Pacing;
 import dev.memdi.routing.ShardCopy;
@@ -103,12 +104,12 @@ public final class PartitionSession {
       poll.whenDone().accept(page);
       return;
     }
-    CompletableFuture<ClientMemory.AnswerSpace> granted = new CompletableFuture<>();
-    ClientMemory.AnswerSpace space = memory.reserve(bytes, granted::complete);
+    CompletableFuture<Reservation> granted = new CompletableFuture<>();
+    Reservation space = memory.reserve(bytes, granted::complete);
     Consumer<Changes> send =
         paid -> {
           poll.whenDone().accept(paid);
-          space.releaseAfterHandover();
+          memory.releaseAfterHandover(space);
         };
     if (granted.isDone()) {
       send.accept(page);
@@ -122,7 +123,8 @@ public final class PartitionSession {
             }
             : () -> {
               ask(poll, send);
-              afterTimeout(space::release); // a partition that was dropped does not answer
+              afterTimeout(
+                  () -> memory.release(space)); // a partition that was dropped does not answer
             };
     var _ = granted.thenRun(() -> context.getExecutionContext().execute(later));
   }

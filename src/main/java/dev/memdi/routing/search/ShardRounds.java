@@ -15,6 +15,7 @@ import dev.memdi.api.resharding.Retirement;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Reservation;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Router;
@@ -299,12 +300,12 @@ final class ShardRounds {
       complete.complete(List.copyOf(results.values()));
     }
 
-    private void finishOnWorker(ClientMemory.AnswerSpace forReply) {
+    private void finishOnWorker(Reservation forReply) {
       options
           .worker()
           .execute(() -> {
             finish();
-            forReply.release();
+            options.memory().release(forReply);
           });
     }
 

@@ -2,7 +2,8 @@ package dev.memdi.edge.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.memory.Accounts;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.MemoryRules;
 import dev.memdi.routing.ClientMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -14,11 +15,13 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class PacedOutputTest {
-  private final ClientMemory memory = Accounts.replies(1 << 20, Runnable::run);
+  private final List<Runnable> checks = new ArrayList<>();
+  private final MemoryRules rules = new MemoryRules(1 << 30, 1 << 29, 1 << 20);
+  private final ClientMemory memory =
+      new ClientMemory(new MemoryAccount(rules, (_, task) -> checks.add(task)), Runnable::run);
   private final EmbeddedChannel channel = new EmbeddedChannel();
   private final PacedOutput output = PacedOutput.of(channel, "test", 0, memory);
 
@@ -31,9 +34,11 @@ class PacedOutputTest {
     channel.runPendingTasks();
   }
 
-  private void passThreeSeconds() {
-    for (int i = 0; i < 12; i++) {
-      channel.advanceTimeBy(250, TimeUnit.MILLISECONDS);
+  private void passFourSeconds() {
+    for (int i = 0; i < 16; i++) {
+      List<Runnable> due = List.copyOf(checks);
+      checks.clear();
+      due.forEach(Runnable::run);
       channel.runPendingTasks();
     }
   }
@@ -93,11 +98,11 @@ class PacedOutputTest {
     memory.reserve(1, _ -> {});
     output.excuseWhile(() -> true);
     var _ = channel.write(Unpooled.wrappedBuffer(new byte[5])); // not flushed yet
-    passThreeSeconds();
+    passFourSeconds();
     assertThat(channel.isOpen()).isTrue();
 
     output.excuseWhile(() -> false);
-    passThreeSeconds();
+    passFourSeconds();
     assertThat(channel.isOpen()).isFalse();
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Clock;
 import dev.memdi.api.codec.MessageCopies;
 import dev.memdi.config.Settings;
+import dev.memdi.memory.Accounts;
 import dev.memdi.memory.HeapGuard;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.testing.Await;
@@ -72,7 +73,7 @@ class HeapWatchTest {
     Constructor<HeapWatch> constructor =
         HeapWatch.class.getDeclaredConstructor(HeapGuard.class, Clock.class);
     constructor.setAccessible(true);
-    HeapWatch watch = constructor.newInstance(new HeapGuard(), backwards);
+    HeapWatch watch = constructor.newInstance(Accounts.ample().guard(), backwards);
     Method fits = HeapWatch.class.getDeclaredMethod("hasMemoryForCopies", long.class);
     fits.setAccessible(true);
     long share = Runtime.getRuntime().maxMemory() / (MessageCopies.AT_ONCE + 1);

@@ -22,6 +22,7 @@ import dev.memdi.api.resharding.Retirement;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.command.CommandException;
 import dev.memdi.memory.Accounts;
+import dev.memdi.memory.ConnectionAccount;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Use;
 import dev.memdi.routing.ClientMemory;
@@ -266,7 +267,7 @@ class IndexReadsTest {
 
   @Test
   void largeReplyWaitsForClientMemory() {
-    ClientMemory.Account other = clients.open(_ -> {});
+    ConnectionAccount other = Accounts.connection(clients.account());
     other.hold(clients.limit(), 0);
     CompletableFuture<Hits> found = reads().search(INDEX, parse("* LIMIT 0 1000").search(), 0);
     assertThat(found).isNotDone();

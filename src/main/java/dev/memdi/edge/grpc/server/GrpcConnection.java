@@ -6,7 +6,6 @@ import dev.memdi.edge.grpc.call.CallFailure;
 import dev.memdi.edge.output.PacedOutput;
 import dev.memdi.memory.Intake;
 import dev.memdi.memory.Reservation;
-import dev.memdi.memory.Use;
 import dev.memdi.tls.ClientTls;
 import io.grpc.Attributes;
 import io.grpc.Status;
@@ -59,8 +58,8 @@ final class GrpcConnection implements Intake.Source {
     this.loop = channel.eventLoop();
     this.draining = draining;
     this.output = PacedOutput.of(channel, "gRPC", IDLE_BYTES, backend.memory());
-    this.intake = new Intake(backend.memory().account(), loop, this);
-    this.ofCalls = backend.memory().account().reserve(Use.STATE);
+    this.intake = new Intake(output.account(), this);
+    this.ofCalls = output.account().state(false);
     channel.closeFuture().addListener(_ -> intake.close());
     channel.pipeline().addFirst(new Pause()).addLast(output);
     this.callers =
@@ -159,11 +158,6 @@ final class GrpcConnection implements Intake.Source {
   @Override
   public void resume() {
     channel.config().setAutoRead(intake.mayRead(0));
-  }
-
-  @Override
-  public void drop() {
-    output.closeStalled();
   }
 
   @Override

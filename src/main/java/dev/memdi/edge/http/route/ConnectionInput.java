@@ -1,7 +1,7 @@
 package dev.memdi.edge.http.route;
 
+import dev.memdi.memory.ConnectionAccount;
 import dev.memdi.memory.Intake;
-import dev.memdi.memory.MemoryAccount;
 import io.netty.channel.Channel;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -21,19 +21,16 @@ public final class ConnectionInput implements Intake.Source {
   private final Channel channel;
   private final Intake intake;
   private final BooleanSupplier working;
-  private final Runnable close;
   private final AtomicLong bytes = new AtomicLong();
   private volatile long expected = NO_BODY;
   private volatile Runnable resume = () -> {};
   private boolean closed;
 
   /** {@code working} tells whether a request is open. */
-  public ConnectionInput(
-      MemoryAccount account, Channel channel, BooleanSupplier working, Runnable close) {
+  public ConnectionInput(ConnectionAccount account, Channel channel, BooleanSupplier working) {
     this.channel = channel;
-    this.intake = new Intake(account, channel.eventLoop(), this);
+    this.intake = new Intake(account, this);
     this.working = working;
-    this.close = close;
   }
 
   /** {@code task} runs on the event loop when {@link #mayRead} may have another result. */
@@ -108,11 +105,6 @@ public final class ConnectionInput implements Intake.Source {
     resume.run();
   }
 
-  @Override
-  public void drop() {
-    close.run();
-  }
-
   private boolean lacksInput() {
     return expected != NO_BODY || !working.getAsBoolean();
   }
@@ -120,10 +112,5 @@ public final class ConnectionInput implements Intake.Source {
   @Override
   public boolean awaitsSender() {
     return channel.isOpen() && lacksInput() && channel.config().isAutoRead();
-  }
-
-  @Override
-  public boolean awaitsReader() {
-    return channel.isOpen() && !channel.isWritable();
   }
 }

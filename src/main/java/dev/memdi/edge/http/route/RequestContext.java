@@ -18,6 +18,7 @@ import dev.memdi.api.SizeEstimate;
 import dev.memdi.config.Durations;
 import dev.memdi.config.Limits;
 import dev.memdi.config.RequestDefaults;
+import dev.memdi.memory.Reservation;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Submission;
@@ -393,7 +394,8 @@ public record RequestContext(
               || result instanceof Result.Elements;
       long bytes = isLong && backend.memory().isTight() ? SizeEstimate.of(result) : 0;
       if (bytes > ClientMemory.SMALL) {
-        backend.executor().execute(backend.memory().keep(bytes)::releaseAfterHandover);
+        Reservation space = backend.memory().keep(bytes);
+        backend.executor().execute(() -> backend.memory().releaseAfterHandover(space));
       }
     }
 

@@ -5,6 +5,7 @@ import dev.memdi.config.Settings;
 import dev.memdi.edge.http.route.ConnectionInput;
 import dev.memdi.edge.listen.ProtocolCheck;
 import dev.memdi.edge.output.PacedOutput;
+import dev.memdi.memory.Use;
 import dev.memdi.routing.ClientMemory;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -107,7 +108,6 @@ public final class ConnectionStreams {
   public RequestPipeline serve(Channel channel) {
     protocolCheck.addTo(channel);
     PacedOutput output = PacedOutput.of(channel, "HTTP", IDLE_BYTES, memory);
-    output.describe(() -> 0, () -> IDLE_BYTES, () -> false);
     channel.pipeline().addLast(output);
     RequestFraming framing = new RequestFraming(maxHead);
     RequestPipeline pipeline =
@@ -118,8 +118,7 @@ public final class ConnectionStreams {
                     || framing.hasAskedToClose()
                     || ConnectionLimit.isSurplus(channel),
             pipelining);
-    var input =
-        new ConnectionInput(memory.account(), channel, pipeline::isWorking, output::closeStalled);
+    var input = new ConnectionInput(output.account(), channel, pipeline::isWorking);
     pipeline.paidBy(input, task -> afterOutput(channel, output, task));
     var flow =
         new ChannelFlow(channel, times, pipeline::isWorking, input, pipeline::finalBytes, framing);
@@ -136,7 +135,8 @@ public final class ConnectionStreams {
 
   /** A lone client need not wait, since it may read only after it has sent all requests. */
   private void afterOutput(Channel channel, PacedOutput output, Runnable task) {
-    if (memory.used() > 0 && memory.used() - output.heapBytes() > memory.limit() / 8) {
+    if (memory.used() > 0
+        && memory.used() - output.account().bytes(Use.REPLIES) > memory.limit() / 8) {
       var _ = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> task.run());
     } else {
       task.run();

@@ -2,9 +2,7 @@ package dev.memdi.edge.resp.client;
 
 import dev.memdi.api.Refusal;
 import dev.memdi.command.CommandException;
-import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Reservation;
-import dev.memdi.memory.Use;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -27,7 +25,7 @@ public final class ConnectionMemory {
   private static final int MAX_ANONYMOUS = 32 << 10;
 
   private final Reservation ofUser;
-  private final Reservation ofAnonymous; // apart, so that strangers can't take the memory of users
+  private final Reservation ofAnonymous;
   private final LongSupplier measure;
   private final BooleanSupplier isAnonymous;
   private long measured;
@@ -37,9 +35,12 @@ public final class ConnectionMemory {
 
   /** {@code measure} returns the size of the state, apart from that of {@link #charge}. */
   public ConnectionMemory(
-      MemoryAccount account, LongSupplier measure, BooleanSupplier isAnonymous) {
-    this.ofUser = account.reserve(Use.STATE);
-    this.ofAnonymous = account.reserve(Use.ANONYMOUS);
+      Reservation ofUser,
+      Reservation ofAnonymous,
+      LongSupplier measure,
+      BooleanSupplier isAnonymous) {
+    this.ofUser = ofUser;
+    this.ofAnonymous = ofAnonymous;
     this.measure = measure;
     this.isAnonymous = isAnonymous;
   }

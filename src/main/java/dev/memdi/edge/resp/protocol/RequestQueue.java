@@ -300,6 +300,11 @@ public final class RequestQueue {
     return intake.mayRead(missing > 0 ? taken + costOfInput(parser.announced()) : 0);
   }
 
+  /** See {@link Intake#isOverdrawn}. */
+  public boolean isOverdrawn() {
+    return intake.isOverdrawn();
+  }
+
   /** Whether requests will end without further input. */
   public boolean hasWork() {
     return waiting.getOpaque() > 0 || announcedSets > 0 || started > 0;

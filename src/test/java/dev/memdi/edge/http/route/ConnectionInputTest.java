@@ -12,7 +12,8 @@ class ConnectionInputTest {
   @Test
   void responseAfterTheCloseReservesNothing() {
     MemoryAccount account = Accounts.ample();
-    var input = new ConnectionInput(account, new EmbeddedChannel(), () -> true, () -> {});
+    var input =
+        new ConnectionInput(Accounts.connection(account), new EmbeddedChannel(), () -> true);
     input.received(500_000);
     input.responded(400_000);
     assertThat(account.child(Use.REQUESTS).used()).isGreaterThan(400_000);

@@ -34,7 +34,7 @@ class ChannelEventsTest {
                 () -> {},
                 () -> {},
                 () -> working,
-                new ConnectionInput(Accounts.ample(), channel, () -> working, () -> {}),
+                new ConnectionInput(Accounts.connection(Accounts.ample()), channel, () -> working),
                 new ChannelFlow.Times(
                     Duration.ofSeconds(IDLE_SECONDS), Duration.ofSeconds(IDLE_SECONDS))));
   }

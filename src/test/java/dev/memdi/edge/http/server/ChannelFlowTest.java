@@ -115,7 +115,7 @@ class ChannelFlowTest {
                                     times,
                                     () -> false,
                                     new ConnectionInput(
-                                        account, channel, () -> false, channel::close),
+                                        Accounts.connection(account), channel, () -> false),
                                     () -> ByteString.fromString(finalBytes),
                                     WHOLE))
                             .joinMat(flow, Keep.right())

@@ -25,7 +25,9 @@ class RetentionTest {
   @Test
   void chargeThatNothingMeasuresLastsUntilTheClose() {
     MemoryAccount account = Accounts.cappedAt(1 << 20);
-    ConnectionMemory memory = new ConnectionMemory(account, () -> 0, () -> false);
+    ConnectionMemory memory =
+        new ConnectionMemory(
+            account.reserve(Use.STATE), account.reserve(Use.ANONYMOUS), () -> 0, () -> false);
     memory.charge(60_000, false, 100_000);
     memory.charge(30_000, true, 100_000);
     memory.settle();
@@ -40,8 +42,12 @@ class RetentionTest {
   @Test
   void fullMemoryRefusesOnlyLargeStatesOfOthers() {
     MemoryAccount account = Accounts.cappedAt(1 << 20);
-    ConnectionMemory heavy = new ConnectionMemory(account, () -> 0, () -> false);
-    ConnectionMemory other = new ConnectionMemory(account, () -> 0, () -> false);
+    ConnectionMemory heavy =
+        new ConnectionMemory(
+            account.reserve(Use.STATE), account.reserve(Use.ANONYMOUS), () -> 0, () -> false);
+    ConnectionMemory other =
+        new ConnectionMemory(
+            account.reserve(Use.STATE), account.reserve(Use.ANONYMOUS), () -> 0, () -> false);
     heavy.charge(2 << 20, false, 4 << 20);
     heavy.charge(1 << 20, false, 4 << 20);
 
@@ -53,8 +59,12 @@ class RetentionTest {
   @Test
   void anonymousClientsTakeNoMemoryOfUsers() {
     MemoryAccount account = Accounts.cappedAt(64 << 10);
-    ConnectionMemory first = new ConnectionMemory(account, () -> 0, () -> true);
-    ConnectionMemory second = new ConnectionMemory(account, () -> 0, () -> true);
+    ConnectionMemory first =
+        new ConnectionMemory(
+            account.reserve(Use.STATE), account.reserve(Use.ANONYMOUS), () -> 0, () -> true);
+    ConnectionMemory second =
+        new ConnectionMemory(
+            account.reserve(Use.STATE), account.reserve(Use.ANONYMOUS), () -> 0, () -> true);
     assertThatThrownBy(() -> first.charge(33 << 10, false, 1 << 20))
         .hasMessageContaining("anonymous");
     first.charge(30 << 10, false, 1 << 20);

@@ -38,18 +38,13 @@ class RequestQueueTest {
     }
 
     @Override
-    public void drop() {
-      throw new AssertionError("no check runs");
-    }
-
-    @Override
     public boolean awaitsSender() {
       return true;
     }
   }
 
   private RequestQueue connection(Settings settings, boolean anonymous) {
-    Intake intake = new Intake(account, Runnable::run, resumes);
+    Intake intake = new Intake(Accounts.connection(account), resumes);
     return new RequestQueue(settings, settings::limits, account, intake, () -> anonymous);
   }
 

@@ -133,7 +133,7 @@ class SetScannerTest {
 
   private static RequestQueue queue() {
     MemoryAccount account = Accounts.ample();
-    Intake intake = new Intake(account, Runnable::run, new RequestQueueTest.Resumes());
+    Intake intake = new Intake(Accounts.connection(account), new RequestQueueTest.Resumes());
     return new RequestQueue(SETTINGS, SETTINGS::limits, account, intake, () -> false);
   }
 }

@@ -24,6 +24,7 @@ import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.memory.Reservation;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.OutcomeCollector;
 import dev.memdi.routing.OutcomeCollector.Part;
@@ -44,7 +45,7 @@ final class ConnectionPages implements KeyPages {
   private Consumer<AuditLog.Outcome> audit = _ -> {};
   private Consumer<Reply> whenDone = _ -> {};
   private Consumer<ReplyValue> whenRead = this::send;
-  private ClientMemory.@Nullable AnswerSpace space; // for a list of keys
+  private @Nullable Reservation space; // for a list of keys
 
   ConnectionPages(Call call) {
     this.call = call;
@@ -109,7 +110,7 @@ final class ConnectionPages implements KeyPages {
 
   void releaseSpace() {
     if (space != null) {
-      space.release();
+      call.backend().memory().release(space);
       space = null;
     }
   }

@@ -30,6 +30,7 @@ import dev.memdi.edge.resp.dispatch.CommandDispatcher;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.WireRequest;
+import dev.memdi.memory.Use;
 import dev.memdi.routing.Administration.Verdict;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -332,7 +333,11 @@ public final class AclCommands {
             _ -> {},
             new PushedAnswers(0, () -> {}),
             () -> {},
-            new ConnectionMemory(asked.backend().memory().account(), () -> 0, () -> false));
+            new ConnectionMemory(
+                asked.backend().memory().account().reserve(Use.STATE),
+                asked.backend().memory().account().reserve(Use.ANONYMOUS),
+                () -> 0,
+                () -> false));
     Call call = new Call(command, arguments, tried, asked.backend());
     try {
       call.checkPermissions();

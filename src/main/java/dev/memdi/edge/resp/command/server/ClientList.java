@@ -14,7 +14,7 @@ import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.ConnectionActivity;
 import dev.memdi.edge.resp.protocol.Reply;
-import dev.memdi.routing.ClientMemory;
+import dev.memdi.memory.Reservation;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -55,12 +55,12 @@ final class ClientList {
 
   private static Plan reserved(Plan.Later list, long bytes, RespBackend backend) {
     return new Plan.Later(whenDone -> {
-      CompletableFuture<ClientMemory.AnswerSpace> granted = new CompletableFuture<>();
-      ClientMemory.AnswerSpace space = backend.memory().reserve(bytes, granted::complete);
+      CompletableFuture<Reservation> granted = new CompletableFuture<>();
+      Reservation space = backend.memory().reserve(bytes, granted::complete);
       Consumer<Reply> release =
           reply -> {
             whenDone.accept(reply);
-            space.release();
+            backend.memory().release(space);
           };
       var _ = granted.thenRun(() -> backend.worker().execute(() -> list.work().accept(release)));
     });

@@ -1,29 +1,37 @@
-package dev.memdi.routing;
+package dev.memdi.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.memory.Accounts;
-import dev.memdi.memory.MemoryAccount;
-import dev.memdi.memory.MemoryRules;
+import dev.memdi.routing.ClientMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
-class ClientMemoryTest {
+class ReplyMemoryTest {
   private final List<Runnable> timers = new ArrayList<>();
-  private final ClientMemory memory = Accounts.replies(1000, timers::add);
+  private final List<Runnable> checks = new ArrayList<>();
+  private final MemoryAccount node =
+      new MemoryAccount(new MemoryRules(1 << 30, 1 << 29, 1000), (_, task) -> checks.add(task));
+  private final ClientMemory memory = new ClientMemory(node, timers::add);
   private final List<String> events = new ArrayList<>();
 
-  private ClientMemory.Account holding(String name, long bytes) {
-    ClientMemory.Account account = memory.open(_ -> events.add(name));
-    account.hold(bytes, 0);
-    return account;
+  private ConnectionAccount holding(String name, long bytes) {
+    return reading(name, bytes, 0);
   }
 
-  private static void check(ClientMemory.Account account, long bytesPerCheck) {
-    for (int i = 1; i <= ClientMemory.SLOW_CHECKS; i++) {
-      account.check(i * bytesPerCheck);
+  private ConnectionAccount reading(String name, long bytes, long perCheck) {
+    FakeSocket socket = new FakeSocket(node, () -> events.add(name));
+    socket.readPerCheck = perCheck;
+    socket.account.hold(bytes, 0);
+    return socket.account;
+  }
+
+  private void check(int times) {
+    for (int i = 0; i < times; i++) {
+      List<Runnable> due = List.copyOf(checks);
+      checks.clear();
+      due.forEach(Runnable::run);
     }
   }
 
@@ -34,7 +42,8 @@ class ClientMemoryTest {
     ClientMemory replies = new ClientMemory(account, timers::add);
     account.countData(() -> 100 << 20);
     account.countLoan(() -> 80 << 20, () -> 68 << 20);
-    List<ClientMemory.Account> subscribers = List.of(replies.open(_ -> {}), replies.open(_ -> {}));
+    List<ConnectionAccount> subscribers =
+        List.of(Accounts.connection(account), Accounts.connection(account));
     byte[] message = new byte[1 << 20];
     for (int i = 0; i < 32; i++) {
       byte[] next = message.clone();
@@ -45,51 +54,51 @@ class ClientMemoryTest {
 
   @Test
   void onlyTheLargestSlowClientIsClosedAndThenAReadContinues() {
-    ClientMemory.Account small = holding("small", 100);
-    check(small, 0);
-    check(holding("large", 400), 0);
-    check(holding("reading", 800), ClientMemory.PROGRESS);
+    holding("small", 100);
+    holding("large", 400);
+    reading("reading", 800, ConnectionAccount.PROGRESS);
+    check(ConnectionAccount.SLOW_CHECKS);
     memory.reserve(5000, _ -> events.add("read"));
     assertThat(events).isEmpty();
 
-    small.check(0);
+    check(1);
 
-    assertThat(events).containsExactly("large", "read");
+    assertThat(events).containsExactlyInAnyOrder("read", "large");
     assertThat(memory.closedClients()).isEqualTo(1);
   }
 
   @Test
   void evictedClientStopsOutputUntilItsThreadHasClosedIt() {
-    ClientMemory.Account largest = holding("largest", 1000);
+    ConnectionAccount largest = holding("largest", 1000);
     holding("second", 900);
-    assertThat(memory.isOverrun()).isFalse();
+    assertThat(node.connections().isOverrun()).isFalse();
 
     holding("third", 800);
     assertThat(events).containsExactly("largest");
-    assertThat(memory.isOverrun()).isTrue();
+    assertThat(node.connections().isOverrun()).isTrue();
 
     largest.close();
-    assertThat(memory.isOverrun()).isFalse();
+    assertThat(node.connections().isOverrun()).isFalse();
   }
 
   @Test
   void loneClientMayExceedTheBudgetUntilAnotherNeedsIt() {
-    ClientMemory.Account lone = holding("lone", 9000);
-    check(lone, 0);
+    holding("lone", 9000);
+    check(ConnectionAccount.SLOW_CHECKS);
     assertThat(events).isEmpty();
 
     memory.reserve(1, _ -> events.add("read"));
-    lone.check(0);
+    check(1);
 
-    assertThat(events).containsExactly("lone", "read");
+    assertThat(events).containsExactlyInAnyOrder("read", "lone");
   }
 
   @Test
   void answerThatFillsTheBudgetIsCountedBeforeTheNextStarts() {
-    ClientMemory.AnswerSpace first = memory.reserve(2000, _ -> {});
+    Reservation first = memory.reserve(2000, _ -> {});
     memory.reserve(2000, _ -> events.add("second"));
-    first.release();
-    ClientMemory.Account reader = holding("first", 2000);
+    memory.release(first);
+    ConnectionAccount reader = holding("first", 2000);
     timers.forEach(Runnable::run);
     assertThat(events).isEmpty();
     reader.hold(0, 0);
@@ -100,9 +109,9 @@ class ClientMemoryTest {
   void nextAnswerWaitsForABusyThreadToCountTheFirst() {
     List<Runnable> busyThread = new ArrayList<>();
     memory.countedOn(List.<Executor>of(Runnable::run, busyThread::add));
-    ClientMemory.AnswerSpace first = memory.reserve(2000, _ -> {});
+    Reservation first = memory.reserve(2000, _ -> {});
     memory.reserve(2000, _ -> events.add("second"));
-    first.release();
+    memory.release(first);
     timers.forEach(Runnable::run);
     assertThat(events).isEmpty();
     busyThread.forEach(Runnable::run);
@@ -112,12 +121,12 @@ class ClientMemoryTest {
   @Test
   void answersGoOneAtATimeWhileTransactionsFillTheBudget() {
     holding("transaction", 0).hold(0, 1200);
-    ClientMemory.AnswerSpace first = memory.reserve(10, _ -> events.add("first"));
+    Reservation first = memory.reserve(10, _ -> events.add("first"));
     memory.reserve(10, _ -> events.add("second"));
     assertThat(events).containsExactly("first");
 
-    ClientMemory.Account reader = holding("reader", 300);
-    first.release();
+    ConnectionAccount reader = holding("reader", 300);
+    memory.release(first);
     assertThat(events).containsExactly("first");
     reader.hold(0, 0);
     assertThat(events).containsExactly("first", "second");
@@ -129,7 +138,7 @@ class ClientMemoryTest {
     holding("reader", 700);
     holding("other reader", 700);
     for (int i = 0; i < 10; i++) {
-      ClientMemory.Account subscriber = holding("subscriber", 0);
+      ConnectionAccount subscriber = holding("subscriber", 0);
       subscriber.getsMessages();
       subscriber.hold(300, 0);
     }
@@ -138,8 +147,10 @@ class ClientMemoryTest {
 
   @Test
   void fastReaderDoesNotGetASmallSlowClientClosed() {
-    check(holding("reading", 1200), ClientMemory.PROGRESS);
-    check(holding("small", 20), 0);
+    reading("reading", 1200, ConnectionAccount.PROGRESS);
+    holding("small", 20);
+    memory.reserve(1, _ -> events.add("read"));
+    check(2 * ConnectionAccount.SLOW_CHECKS);
 
     assertThat(events).isEmpty();
   }
@@ -147,7 +158,7 @@ class ClientMemoryTest {
   @Test
   void messageToManySubscribersCountsOnce() {
     byte[] message = new byte[900];
-    List<ClientMemory.Account> all = List.of(holding("a", 0), holding("b", 0), holding("c", 0));
+    List<ConnectionAccount> all = List.of(holding("a", 0), holding("b", 0), holding("c", 0));
     all.forEach(account -> account.retain(message));
     all.get(0).releaseOldest();
     all.get(1).close();
@@ -167,25 +178,25 @@ class ClientMemoryTest {
 
   @Test
   void reservationsAreGrantedInOrderWithinAQuarter() {
-    ClientMemory.AnswerSpace first = memory.reserve(200, _ -> events.add("first"));
-    memory.reserve(200, _ -> events.add("given up")).release();
+    Reservation first = memory.reserve(200, _ -> events.add("first"));
+    memory.reserve(200, _ -> events.add("given up")).close();
     memory.reserve(200, _ -> events.add("second"));
     memory.reserve(20, _ -> events.add("third"));
     assertThat(events).containsExactly("first");
     assertThat(memory.isTight()).isTrue();
-    first.release();
+    memory.release(first);
     assertThat(events).containsExactly("first", "second", "third");
     assertThat(memory.isTight()).isFalse();
   }
 
   @Test
   void moderateReservationsPassLargeOnesAndDoNotStarveThem() {
-    ClientMemory.AnswerSpace first = memory.reserve(300, _ -> events.add("first"));
+    Reservation first = memory.reserve(300, _ -> events.add("first"));
     memory.reserve(300, _ -> events.add("second"));
     memory.reserve(10, _ -> events.add("moderate"));
     assertThat(events).containsExactly("first", "moderate");
 
-    first.release();
+    memory.release(first);
     assertThat(events).containsExactly("first", "moderate", "second");
   }
 
@@ -193,12 +204,11 @@ class ClientMemoryTest {
   void repliesUseTheMemoryThatTheDataLeavesFree() {
     MemoryAccount account = Accounts.ample();
     ClientMemory uncapped = new ClientMemory(account, Runnable::run);
-    ClientMemory.Account reader = uncapped.open(_ -> {});
+    ConnectionAccount reader = Accounts.connection(account);
     reader.hold(uncapped.limit() - 1, 0);
     assertThat(uncapped.isTight()).isFalse();
 
     account.countData(account.rules()::data);
-    reader.check(0);
 
     assertThat(uncapped.isTight()).isTrue();
   }
