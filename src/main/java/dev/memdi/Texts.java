@@ -8,6 +8,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Result;
+import dev.memdi.api.ScanPages;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -288,13 +289,15 @@ public final class Texts {
    */
   static void forEach(
       Function<Optional<Bytes>, CompletionStage<Result.Elements>> scan, Consumer<Element> action) {
-    Optional<Bytes> after = Optional.empty();
-    boolean more = true;
-    while (more) {
-      Result.Elements page = await(scan.apply(after));
-      page.elements().forEach(action);
-      more = page.more();
-      after = more ? Optional.of(page.elements().getLast().name()) : after;
+    ScanPages<Element> pages =
+        new ScanPages<>(
+            PAGE,
+            (last, into) -> {
+              Result.Elements page = await(scan.apply(last.map(Element::name)));
+              return into.addAll(page.elements()) && page.more();
+            });
+    while (pages.hasNext()) {
+      pages.next().forEach(action);
     }
   }
 

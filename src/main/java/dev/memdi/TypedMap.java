@@ -10,6 +10,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Result;
+import dev.memdi.api.ScanPages;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.AbstractCollection;
@@ -18,6 +19,7 @@ import java.util.AbstractSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
@@ -209,23 +211,18 @@ public sealed class TypedMap<V> extends AbstractMap<String, V> implements Concur
   /** Deletes page by page, also values that the codec can't read. */
   @Override
   public void clear() {
-    Result.Page page = null;
-    while (page == null || page.more()) {
-      page = after(page);
+    for (ScanPages<Result.Entry> pages = pages(); pages.hasNext(); ) {
+      List<Result.Entry> page = pages.next();
       try {
-        page.entries().stream()
-            .map(entry -> store.delete(entry.key()))
-            .toList()
-            .forEach(Texts::await);
+        page.stream().map(entry -> store.delete(entry.key())).toList().forEach(Texts::await);
       } finally {
-        page.entries().forEach(entry -> changed(entry.key()));
+        page.forEach(entry -> changed(entry.key()));
       }
     }
   }
 
-  private Result.Page after(Result.@Nullable Page page) {
-    Optional<Key> last = Optional.ofNullable(page).map(some -> some.entries().getLast().key());
-    return Texts.await(store.scan(prefix, last, PAGE));
+  private ScanPages<Result.Entry> pages() {
+    return ScanPages.ofKeys(PAGE, after -> Texts.await(store.scan(prefix, after, PAGE)));
   }
 
   private Key key(String name) {
@@ -347,7 +344,7 @@ public sealed class TypedMap<V> extends AbstractMap<String, V> implements Concur
 
   private final class Pages<T> implements Iterator<T> {
     private final Function<Result.Entry, T> element;
-    private Result.@Nullable Page page;
+    private final ScanPages<Result.Entry> pages = pages();
     private Iterator<Result.Entry> rest = Collections.emptyIterator();
     private @Nullable Key last; // unless it is removed
 
@@ -357,9 +354,8 @@ public sealed class TypedMap<V> extends AbstractMap<String, V> implements Concur
 
     @Override
     public boolean hasNext() {
-      if (!rest.hasNext() && (page == null || page.more())) {
-        page = after(page);
-        rest = page.entries().iterator();
+      if (!rest.hasNext() && pages.hasNext()) {
+        rest = pages.next().iterator();
       }
       return rest.hasNext();
     }

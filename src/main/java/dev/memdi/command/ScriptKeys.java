@@ -1,6 +1,7 @@
 package dev.memdi.command;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.DrawnKey;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -39,6 +40,9 @@ public interface ScriptKeys {
 
   /** The number of these keys. */
   long count(Bytes prefix);
+
+  /** Draws one of these keys. */
+  DrawnKey draw(Bytes prefix, long seed);
 
   /**
    * The script's Unix time in microseconds. It stands still, and is later than that of each earlier

@@ -364,8 +364,10 @@ final class BatchRun implements MergedTable.Shards {
   }
 
   @Override
-  public long ask(int shard, ShardQuestion question) {
-    return copy(shard) == null ? 0 : shards.apply(shard).answers.to(question);
+  public ShardQuestion.Answer ask(int shard, ShardQuestion question) {
+    return copy(shard) == null
+        ? ShardQuestion.Answer.NONE
+        : shards.apply(shard).answers.to(question);
   }
 
   @Override

@@ -19,7 +19,7 @@ final class ShardAnswers {
   private static final int MAX_QUERY_BYTES = 1 << 20;
 
   private final FetchedRows.Waiter waiter;
-  private final Map<ShardQuestion, Long> known = new HashMap<>();
+  private final Map<ShardQuestion, ShardQuestion.Answer> known = new HashMap<>();
   private final Set<ShardQuestion> missed = new LinkedHashSet<>();
   private List<ShardQuestion> asked = List.of();
 
@@ -27,14 +27,16 @@ final class ShardAnswers {
     this.waiter = waiter;
   }
 
-  /** Returns the answer. If it must be fetched first, returns 0, and the run must be discarded. */
-  long to(ShardQuestion question) {
-    Long answer = known.get(question);
+  /**
+   * Returns the answer. If it must be fetched first, returns none, and the run must be discarded.
+   */
+  ShardQuestion.Answer to(ShardQuestion question) {
+    ShardQuestion.Answer answer = known.get(question);
     if (answer != null) {
       return answer;
     }
     missed.add(question);
-    return waiter.awaitRows(false) ? to(question) : 0;
+    return waiter.awaitRows(false) ? to(question) : ShardQuestion.Answer.NONE;
   }
 
   boolean hasMisses() {
@@ -58,11 +60,15 @@ final class ShardAnswers {
   /** Stores the response to the last query. */
   void add(Bytes answer) {
     ByteReader in = new ByteReader(answer);
-    asked.forEach(question -> known.put(question, in.takeSigned()));
+    asked.forEach(question -> known.put(question, question.readAnswer(in)));
   }
 
-  /** Drops the cached key counts, which may have changed before the shard was locked. */
+  /** Drops the cached counts and draws, which may have changed before the shard was locked. */
   void forgetCounts() {
-    known.keySet().removeIf(question -> question.kind() == ShardQuestion.Kind.COUNT);
+    known
+        .keySet()
+        .removeIf(question ->
+            question.kind() == ShardQuestion.Kind.COUNT
+                || question.kind() == ShardQuestion.Kind.DRAW);
   }
 }

@@ -1,8 +1,8 @@
 package dev.memdi.jcache;
 
-import dev.memdi.api.Key;
+import dev.memdi.api.Result;
+import dev.memdi.api.ScanPages;
 import dev.memdi.jcache.EntryChanges.Decision;
-import dev.memdi.jcache.StoredEntries.Page;
 import dev.memdi.jcache.StoredEntries.Stored;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -216,15 +216,12 @@ final class MemdiCache<K, V> implements Cache<K, V> {
   @Override
   public void removeAll() {
     checkOpen();
-    Optional<Key> after = Optional.empty();
-    do {
-      Page<K, V> page = entries.page(after);
-      Set<K> keys = page.entries().stream().map(Stored::key).collect(Collectors.toSet());
+    for (var pages = entries.pages(); pages.hasNext(); ) {
+      Set<K> keys = entries.next(pages).stream().map(Stored::key).collect(Collectors.toSet());
       if (!keys.isEmpty()) {
         writer.deleteAll(keys, changes::remove);
       }
-      after = page.last();
-    } while (after.isPresent());
+    }
   }
 
   @Override
@@ -368,15 +365,14 @@ final class MemdiCache<K, V> implements Cache<K, V> {
 
   /** Reads a page at a time. An entry is as it was when its page was read. */
   private final class Entries implements Iterator<Cache.Entry<K, V>> {
-    private Page<K, V> page = entries.page(Optional.empty());
-    private Iterator<Stored<K, V>> rest = page.entries().iterator();
+    private final ScanPages<Result.Entry> pages = entries.pages();
+    private Iterator<Stored<K, V>> rest = entries.next(pages).iterator();
     private @Nullable K last;
 
     @Override
     public boolean hasNext() {
-      while (!rest.hasNext() && page.last().isPresent()) {
-        page = entries.page(page.last());
-        rest = page.entries().iterator();
+      while (!rest.hasNext() && pages.hasNext()) {
+        rest = entries.next(pages).iterator();
       }
       return rest.hasNext();
     }

@@ -10,6 +10,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.ScanPages;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -27,9 +28,6 @@ record StoredEntries<K, V>(
     Class<V> valueType) {
   /** An entry as it was at {@code revision}. */
   record Stored<K, V>(K key, V value, Revision revision) {}
-
-  /** Some entries in the order of their keys; {@code last} is empty if no others follow. */
-  record Page<K, V>(List<Stored<K, V>> entries, Optional<Key> last) {}
 
   /**
    * The key of an entry in the store.
@@ -84,38 +82,36 @@ record StoredEntries<K, V>(
     return await(store.delete(forWrite(key)));
   }
 
-  Page<K, V> page(Optional<Key> after) {
-    Result.Page page = await(store.scan(prefix, after, PAGE));
-    return new Page<>(
-        page.entries().stream()
-            .map(entry ->
-                new Stored<>(
-                    read(keyType, withoutPrefix(entry.key())),
-                    read(valueType, entry.value()),
-                    entry.revision()))
-            .toList(),
-        lastOf(page));
+  ScanPages<Result.Entry> pages() {
+    return pages(store, prefix);
+  }
+
+  private static ScanPages<Result.Entry> pages(KeyValues store, Bytes prefix) {
+    return ScanPages.ofKeys(PAGE, after -> await(store.scan(prefix, after, PAGE)));
+  }
+
+  List<Stored<K, V>> next(ScanPages<Result.Entry> pages) {
+    return pages.next().stream()
+        .map(entry ->
+            new Stored<>(
+                read(keyType, withoutPrefix(entry.key())),
+                read(valueType, entry.value()),
+                entry.revision()))
+        .toList();
   }
 
   /** Deletes all keys with the prefix, also those that this cache can't read. */
   static void clear(KeyValues store, Bytes prefix) {
-    Optional<Key> after = Optional.empty();
-    do {
-      Result.Page page = await(store.scan(prefix, after, PAGE));
-      page.entries().stream()
+    for (ScanPages<Result.Entry> pages = pages(store, prefix); pages.hasNext(); ) {
+      pages.next().stream()
           .map(entry -> store.delete(entry.key()))
           .toList()
           .forEach(StoredEntries::await);
-      after = lastOf(page);
-    } while (after.isPresent());
+    }
   }
 
   void clear() {
     clear(store, prefix);
-  }
-
-  private static Optional<Key> lastOf(Result.Page page) {
-    return page.more() ? Optional.of(page.entries().getLast().key()) : Optional.empty();
   }
 
   private Place place(K key) {

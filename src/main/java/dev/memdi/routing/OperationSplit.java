@@ -31,6 +31,7 @@ record OperationSplit(int shards) {
           HashSlot.isShared(count.prefix())
               ? whole(count, new Key(count.prefix()))
               : everywhere(count);
+      case Operation.Draw draw -> everywhere(draw);
       case Operation.Names names ->
           HashSlot.isShared(names.prefix())
               ? whole(names, new Key(names.prefix()))

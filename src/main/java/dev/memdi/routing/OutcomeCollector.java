@@ -1,6 +1,7 @@
 package dev.memdi.routing;
 
 import dev.memdi.api.Assurance;
+import dev.memdi.api.DrawnKey;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -135,6 +136,8 @@ public final class OutcomeCollector {
     return switch (operation) {
       case Operation.Count count ->
           new Result.Counted(results.stream().mapToLong(r -> ((Result.Counted) r).keys()).sum());
+      case Operation.Draw draw ->
+          DrawnKey.join(results.stream().map(DrawnKey::of).toList(), draw.seed()).result();
       case Operation.Scan scan -> joinPages(scan.limit(), results);
       case Operation.Names names -> joinPages(names.limit(), results);
       default -> inPlace(results);

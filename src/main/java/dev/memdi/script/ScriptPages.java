@@ -3,15 +3,18 @@ package dev.memdi.script;
 import dev.memdi.access.Prefixes;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
+import dev.memdi.api.DrawnKey;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
-import dev.memdi.command.StepPlan;
+import dev.memdi.command.StepAnswers;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.scan.Cursors;
+import dev.memdi.command.scan.ElementScan;
 import dev.memdi.command.scan.Glob;
 import dev.memdi.command.scan.KeyPages;
 import dev.memdi.command.scan.ScanCommands;
@@ -39,10 +42,7 @@ final class ScriptPages implements KeyPages {
   ReplyValue run(ScanCommands.Paged action) {
     switch (action) {
       case ScanCommands.OfKeys keys -> rest = keys.plan(in, this);
-      case ScanCommands.OfElements elements -> {
-        StepPlan plan = elements.plan(in, this);
-        reply = plan.reply().apply(run.step(plan.steps().getFirst()));
-      }
+      case ScanCommands.OfElements(var type) -> new ElementScan(type, in, this).inSlices();
     }
     while (rest != null) {
       Runnable next = rest;
@@ -88,6 +88,12 @@ final class ScriptPages implements KeyPages {
   }
 
   @Override
+  public void elements(Step page, Consumer<StepAnswers> next) {
+    StepAnswers answers = run.step(page);
+    rest = () -> next.accept(answers);
+  }
+
+  @Override
   public void count(int database, LongConsumer next) {
     Prefixes readable = run.request.permissions().read();
     next.accept(
@@ -97,6 +103,23 @@ final class ScriptPages implements KeyPages {
                 .mapToLong(prefix -> run.charged(() -> run.keys.count(prefix)))
                 .sum()
             : walk(database, Bytes.EMPTY, Optional.empty(), Long.MAX_VALUE, _ -> {}));
+  }
+
+  @Override
+  public boolean canDraw() {
+    return Feature.KEY_ORDER.isIn(run.scripts.host.level());
+  }
+
+  @Override
+  public void draw(int database, long seed, Consumer<DrawnKey> next) {
+    Prefixes readable = run.request.permissions().read();
+    List<DrawnKey> parts =
+        readable.ranges(Bytes.EMPTY).stream()
+            .map(name ->
+                run.charged(() -> run.keys.draw(Database.key(database, name).bytes(), seed)))
+            .toList();
+    DrawnKey drawn = DrawnKey.join(parts, seed).filter(key -> Database.of(key) == database);
+    rest = () -> next.accept(drawn.filter(key -> readable.contains(Database.name(key))));
   }
 
   /** Visits at most {@code max} readable keys with a prefix in order, and counts them. */
@@ -137,11 +160,12 @@ final class ScriptPages implements KeyPages {
   }
 
   @Override
-  public boolean matches(Glob glob, Bytes name) {
+  public boolean matches(Glob glob, Bytes name, Bytes value) {
     run.lua.step(glob.work(name));
     boolean matches = glob.matches(name);
     if (matches) {
-      run.lua.allocateString(name.length()); // the others are garbage at once
+      run.lua.allocateString(
+          (long) name.length() + value.length()); // the others are garbage at once
     }
     return matches;
   }

@@ -3,6 +3,7 @@ package dev.memdi.store;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.Database;
+import dev.memdi.api.DrawnKey;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -315,6 +316,11 @@ public final class BatchExecutor {
     @Override
     public long count(Bytes prefix) {
       return checked(table.count(prefix));
+    }
+
+    @Override
+    public DrawnKey draw(Bytes prefix, long seed) {
+      return checked(table.draw(prefix, seed));
     }
 
     @Override

@@ -132,6 +132,8 @@ final class TableReader {
           case Operation.Fetch(Bytes query) ->
               new Result.Replied(ReplyValue.bulk(RowPages.answer(table, query, pageBytes / 4 + 1)));
           case Operation.UnchangedSince unchanged -> history.apply(unchanged, shardTime);
+          case Operation.Draw(Bytes prefix, long seed) ->
+              table.draw(prefix, seed).filter(key -> visible(key, shardTime) != null).result();
           case Operation.Count(Bytes prefix) -> {
             spendOnCount(shardTime);
             yield new Result.Counted(table.countAt(prefix, expiryTime(shardTime)));

@@ -2,10 +2,12 @@ package dev.memdi.table;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
+import dev.memdi.api.DrawnKey;
 import dev.memdi.api.Key;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -236,6 +238,33 @@ public abstract class Table implements WritableTable {
       }
     }
     return count;
+  }
+
+  /** Draws among the keys with a prefix, within its database. The key may have expired. */
+  public DrawnKey draw(Bytes prefix, long seed) {
+    List<Bytes> hidden =
+        Database.hiddenUnder(prefix).stream().filter(it -> !keys().isEmpty(it.array())).toList();
+    long among = countByRanks(prefix) - hidden.stream().mapToLong(this::countByRanks).sum();
+    long rank = rank(prefix.array()) + DrawnKey.rank(seed, among);
+    for (Bytes other : hidden) {
+      rank += rank(other.array()) <= rank ? countByRanks(other) : 0;
+    }
+    return new DrawnKey(
+        among, Optional.ofNullable(among == 0 ? null : at(rank)).map(it -> new Key(it.key())));
+  }
+
+  private long countByRanks(Bytes prefix) {
+    byte[] behind = OrderedCells.behind(prefix.array());
+    return (behind == null ? count() : rank(behind)) - rank(prefix.array());
+  }
+
+  /** The number of keys below that one. */
+  protected long rank(byte[] key) {
+    return keys().rank(Bytes.EMPTY.array(), key);
+  }
+
+  protected @Nullable StoredValue at(long rank) {
+    return keys().at(Bytes.EMPTY.array(), rank);
   }
 
   /** The number of keys that start with {@code prefix}. */

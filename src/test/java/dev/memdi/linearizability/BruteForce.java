@@ -303,6 +303,7 @@ final class BruteForce {
         yield all;
       }
       case Operation.Names _,
+          Operation.Draw _,
           Operation.Elements _,
           Operation.ReadEach _,
           Operation.Call _,

@@ -296,7 +296,7 @@ class LuaScriptsTest {
   @Test
   void otherNodesLearnEachCursorOnceAndOnlyAtTheCommit() {
     List<String> reported = new ArrayList<>();
-    shard.cursors.listen(entry -> reported.add(entry.cache() + " " + entry.name().utf8()));
+    shard.cursors.listen(entry -> reported.add(entry.cache() + " " + entry.place().name().utf8()));
     shard.eval("redis.call('mset', 'a', 1, 'b', 1, 'c', 1)");
     shard.eval("redis.call('scan', redis.call('scan', 0, 'count', 1)[1], 'count', 1)");
     assertThat(reported).isEmpty();

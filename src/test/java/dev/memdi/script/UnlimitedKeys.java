@@ -1,6 +1,7 @@
 package dev.memdi.script;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.DrawnKey;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
@@ -19,6 +20,11 @@ interface UnlimitedKeys extends ScriptKeys {
 
   @Override
   default void starts(int database, List<Bytes> arguments) {}
+
+  @Override
+  default DrawnKey draw(Bytes prefix, long seed) {
+    return DrawnKey.among(names(prefix, Optional.empty(), Integer.MAX_VALUE), seed);
+  }
 
   @Override
   default void mayWrite() {}

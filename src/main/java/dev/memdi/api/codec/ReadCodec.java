@@ -38,6 +38,7 @@ final class ReadCodec {
   private static final int UNCHANGED_SINCE = 25;
   private static final int CALL = 26;
   private static final int FETCH = 27;
+  private static final int DRAW = 28;
 
   private ReadCodec() {}
 
@@ -83,6 +84,11 @@ final class ReadCodec {
       case Count(Bytes prefix) -> {
         out.putByte(COUNT);
         out.putBytes(prefix);
+      }
+      case Operation.Draw(Bytes prefix, long seed) -> {
+        out.putByte(DRAW);
+        out.putBytes(prefix);
+        out.putSigned(seed);
       }
       case Elements elements -> {
         out.putByte(ELEMENTS);
@@ -135,6 +141,7 @@ final class ReadCodec {
       case CALL -> new Operation.Call(CallCodec.read(in));
       case FETCH -> new Operation.Fetch(in.takeBytes());
       case COUNT -> new Count(in.takeBytes());
+      case DRAW -> new Operation.Draw(in.takeBytes(), in.takeSigned());
       case ELEMENTS -> takeElements(in);
       case READ_EACH -> new ReadEach(in.takeList("reads", () -> takeInnerRead(in)));
       default -> throw new MalformedBytesException("unknown read tag " + tag);

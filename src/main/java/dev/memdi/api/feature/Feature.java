@@ -27,6 +27,10 @@ public enum Feature {
   PENDING_OWNERS(11),
   /** Popped elements return with the deadline of their key. */
   RETURN_DEADLINES(12),
+  /**
+   * Shards draw random keys, and coordinators run the long scans of collections in {@code MULTI}.
+   */
+  KEY_ORDER(12),
   /** A replica can be polled for keyspace notifications, in which a flush causes no gap. */
   NOTIFICATION_POLLS(12);
 

@@ -150,8 +150,8 @@ public enum ScriptCommand {
   }
 
   /**
-   * The name, if it is a command on all keys or on the use of a key. No shard can run these in a
-   * transaction, so they go to a coordinator as scripts do.
+   * The name, if it is a scan, or a command on all keys or on the use of a key. No shard can run
+   * these in a transaction, so they go to a coordinator as scripts do.
    */
   public static Optional<String> plainOf(Step.Script script) {
     DataCommand command =
@@ -161,7 +161,7 @@ public enum ScriptCommand {
     if (command == null || command.has(DataCommand.Trait.WRITE)) {
       return command == null ? Optional.empty() : flushOf(script);
     }
-    return command.action() instanceof ScanCommands.OfKeys
+    return command.action() instanceof ScanCommands.Paged
             || command.action() instanceof DataCommand.AsksLeader
         ? Optional.of(command.name())
         : Optional.empty();

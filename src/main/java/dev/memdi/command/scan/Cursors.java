@@ -30,7 +30,7 @@ public final class Cursors {
   private static final int SHARED_PAGES = 4096;
 
   /** The memory for a cursor besides its name. */
-  private static final int OVERHEAD = 96;
+  private static final int OVERHEAD = 120;
 
   public enum Cache {
     KEYS,
@@ -39,8 +39,11 @@ public final class Cursors {
     USED
   }
 
+  /** The last name that a scan has examined, and the number of its pages so far. */
+  public record Place(Bytes name, long pages) {}
+
   /** A cursor, and the cache that it is in. */
-  public record Entry(Cache cache, long number, Bytes name) {}
+  public record Entry(Cache cache, long number, Place place) {}
 
   /**
    * Where a scan continues.
@@ -50,7 +53,7 @@ public final class Cursors {
    * @param deferral the reply in place of a page, if another node may know the cursor
    */
   public record Position(
-      Optional<Bytes> after, boolean isRestarted, Optional<ReplyValue> deferral) {}
+      Optional<Bytes> after, long pages, boolean isRestarted, Optional<ReplyValue> deferral) {}
 
   private final Object lock;
   private final Latest ofKeys;
@@ -59,7 +62,7 @@ public final class Cursors {
   private final Latest used;
   private final CursorNumbers numbers;
   private final LinkedHashMap<Long, Integer> deferrals;
-  private final long[] shared; // the counts of scripts' cursors, by the hashes of their names
+  private final long[] shared; // the counts of scripts' cursors, by the hashes of their places
   private final boolean isOfScript;
   private Consumer<Entry> listener = _ -> {};
   private Supplier<CursorNumbers.Share> share = () -> new CursorNumbers.Share(0, 1);
@@ -97,7 +100,7 @@ public final class Cursors {
 
   /**
    * The same cursors for a script. Their changes reach the listener only by {@link #report}.
-   * Scripts share the cursor of a name, so those that run again evict no other cursors.
+   * Scripts share the cursor of a place, so those that run again evict no other cursors.
    */
   public Cursors unreported(LongConsumer changed) {
     synchronized (lock) {
@@ -109,37 +112,30 @@ public final class Cursors {
   public void report(long number) {
     synchronized (lock) {
       for (Latest latest : caches()) {
-        Bytes name = latest.names.get(number);
-        if (name != null) {
-          listener.accept(new Entry(latest.cache, number, name));
+        Place place = latest.places.get(number);
+        if (place != null) {
+          listener.accept(new Entry(latest.cache, number, place));
         }
       }
     }
   }
 
-  /** The cursor of {@code SCAN} after a page that began at {@code from}. */
-  public String afterKey(Bytes key, Position from) {
-    return add(Cache.KEYS, key, from.isRestarted);
-  }
-
-  /** Like {@link #afterKey}, for the scan of a collection. */
-  public String afterElement(Bytes name, Position from) {
-    return add(Cache.ELEMENTS, name, from.isRestarted);
-  }
-
-  private String add(Cache cache, Bytes name, boolean isRestarted) {
+  /** The cursor after a page that began at {@code from}, and ended with {@code name}. */
+  public String after(Cache cache, Bytes name, Position from) {
+    Place place = new Place(name, from.pages + 1);
     synchronized (lock) {
-      long count = isOfScript && !isRestarted ? sharedCount(name) : freeCount(isRestarted);
-      long number = CursorNumbers.numberOf(count, isRestarted);
-      change(new Entry(cache, number, name));
+      long count =
+          isOfScript && !from.isRestarted ? sharedCount(place) : freeCount(from.isRestarted);
+      long number = CursorNumbers.numberOf(count, from.isRestarted);
+      change(new Entry(cache, number, place));
       return Long.toString(number);
     }
   }
 
-  private long sharedCount(Bytes name) {
-    int slot = Math.floorMod(name.hashCode(), SHARED_PAGES);
-    Bytes known = find(CursorNumbers.numberOf(shared[slot], false));
-    if (known == null || !known.equals(name) || !numbers.isRecent(shared[slot])) {
+  private long sharedCount(Place place) {
+    int slot = Math.floorMod(place.hashCode(), SHARED_PAGES);
+    Place known = find(CursorNumbers.numberOf(shared[slot], false));
+    if (!place.equals(known) || !numbers.isRecent(shared[slot])) {
       shared[slot] = freeCount(false);
     }
     return shared[slot];
@@ -173,10 +169,11 @@ public final class Cursors {
    */
   public void copy(Entry entry) {
     synchronized (lock) {
-      Bytes known = find(entry.number);
-      Bytes name = known != null && known.compareTo(entry.name) < 0 ? known : entry.name;
+      Place known = find(entry.number);
+      Place place =
+          known != null && known.name.compareTo(entry.place.name) <= 0 ? known : entry.place;
       caches().forEach(latest -> latest.remove(entry.number));
-      cacheOf(entry).put(entry.number, name);
+      cacheOf(entry).put(entry.number, place);
     }
   }
 
@@ -185,7 +182,7 @@ public final class Cursors {
     synchronized (lock) {
       List<Entry> all = new ArrayList<>();
       for (Latest latest : caches()) {
-        latest.names.forEach((number, name) -> all.add(new Entry(latest.cache, number, name)));
+        latest.places.forEach((number, place) -> all.add(new Entry(latest.cache, number, place)));
       }
       return all;
     }
@@ -217,17 +214,21 @@ public final class Cursors {
     }
     long number = Long.parseUnsignedLong(text);
     if (number == 0) {
-      return new Position(Optional.empty(), false, Optional.empty());
+      return new Position(Optional.empty(), 0, false, Optional.empty());
     }
     synchronized (lock) {
-      Bytes name = find(number);
-      if (name != null) {
-        change(new Entry(Cache.USED, number, name));
-        return new Position(Optional.of(name), CursorNumbers.isRestarted(number), Optional.empty());
+      Place place = find(number);
+      if (place != null) {
+        change(new Entry(Cache.USED, number, place));
+        return new Position(
+            Optional.of(place.name),
+            place.pages,
+            CursorNumbers.isRestarted(number),
+            Optional.empty());
       }
       ReplyValue emptyPage = ReplyValue.array(ReplyValue.text(text), ReplyValue.array());
       return new Position(
-          Optional.empty(), true, defers(number) ? Optional.of(emptyPage) : Optional.empty());
+          Optional.empty(), 0, true, defers(number) ? Optional.of(emptyPage) : Optional.empty());
     }
   }
 
@@ -246,11 +247,11 @@ public final class Cursors {
     return times <= MAX_DEFERRALS;
   }
 
-  private @Nullable Bytes find(long number) {
+  private @Nullable Place find(long number) {
     for (Latest latest : caches()) {
-      Bytes name = latest.names.get(number);
-      if (name != null) {
-        return name;
+      Place place = latest.places.get(number);
+      if (place != null) {
+        return place;
       }
     }
     return null;
@@ -258,7 +259,7 @@ public final class Cursors {
 
   /** A cache of the latest cursors, limited in bytes. It always keeps the newest one. */
   private static final class Latest {
-    private final LinkedHashMap<Long, Bytes> names = new LinkedHashMap<>();
+    private final LinkedHashMap<Long, Place> places = new LinkedHashMap<>();
     private final Cache cache;
     private long free;
 
@@ -267,18 +268,18 @@ public final class Cursors {
       this.free = bytes;
     }
 
-    void put(long number, Bytes name) {
-      names.put(number, name);
-      free -= OVERHEAD + name.length();
-      while (free < 0 && names.size() > 1) {
-        remove(names.firstEntry().getKey());
+    void put(long number, Place place) {
+      places.put(number, place);
+      free -= OVERHEAD + place.name.length();
+      while (free < 0 && places.size() > 1) {
+        remove(places.firstEntry().getKey());
       }
     }
 
     void remove(long number) {
-      Bytes name = names.remove(number);
-      if (name != null) {
-        free += OVERHEAD + name.length();
+      Place place = places.remove(number);
+      if (place != null) {
+        free += OVERHEAD + place.name.length();
       }
     }
   }

@@ -10,6 +10,7 @@ import java.util.List;
 /** Collects keys for a reply, up to its maximum size. */
 public final class KeyList {
   private static final int OVERHEAD = 16;
+  private static final int GROWTH = 16;
 
   private final List<ReplyValue> keys = new PackedList<>();
   private final long limit;
@@ -30,8 +31,16 @@ public final class KeyList {
     return bytes <= limit;
   }
 
-  long bytes() {
-    return bytes;
+  /**
+   * Runs {@code next} if this list is paid for. Otherwise the command gets more memory and runs
+   * {@code again} without the list, since waiting lists would fill the heap.
+   */
+  void whenPaid(KeyPages pages, Runnable next, Runnable again) {
+    if (bytes <= pages.reservedBytes()) {
+      next.run();
+    } else {
+      pages.reserve(Math.min(GROWTH * bytes, limit), again);
+    }
   }
 
   public int size() {

@@ -1,9 +1,12 @@
 package dev.memdi.command.scan;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.DrawnKey;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.command.StepAnswers;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -29,7 +32,7 @@ public interface KeyPages {
   /** The reply has a new cursor. It must wait until the other nodes know that. */
   void awaitCursor();
 
-  /** The maximum number of keys or elements of a page. */
+  /** The number of keys or elements to read at once, until a scan has become long. */
   int largestPage();
 
   /** The maximum number of bytes of a list of keys. */
@@ -47,13 +50,21 @@ public interface KeyPages {
   void names(
       int database, Bytes prefix, Optional<Key> after, int limit, Consumer<Result.Page> next);
 
+  /** Runs the step that reads a page of a collection. */
+  void elements(Step page, Consumer<StepAnswers> next);
+
   void count(int database, LongConsumer next);
+
+  /** Whether all nodes know {@link #draw}. */
+  boolean canDraw();
+
+  void draw(int database, long seed, Consumer<DrawnKey> next);
 
   /** The type of a key in a page, as {@code TYPE} names it. */
   String typeOf(Result.Entry entry);
 
-  /** A source whose work is bounded counts the comparisons. */
-  default boolean matches(Glob glob, Bytes name) {
+  /** A source whose work is bounded counts the comparisons, and the bytes of a match. */
+  default boolean matches(Glob glob, Bytes name, Bytes value) {
     return glob.matches(name);
   }
 

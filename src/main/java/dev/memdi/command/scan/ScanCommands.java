@@ -3,17 +3,17 @@ package dev.memdi.command.scan;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Database;
+import dev.memdi.api.DrawnKey;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
+import dev.memdi.api.ScanPages;
 import dev.memdi.command.Arguments;
-import dev.memdi.command.CollectionCall;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.DataCommand.Trait;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
-import dev.memdi.command.StepPlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,23 +38,11 @@ public final class ScanCommands {
     Runnable plan(Arguments in, KeyPages pages);
   }
 
-  /** A command that reads one page of a collection. */
-  public record OfElements(CollectionType type) implements Paged {
-    public StepPlan plan(Arguments in, KeyPages pages) {
-      if (CollectionCall.needsLeaders(type)) {
-        in.context().requireLeaders();
-      }
-      Cursors.Position from = pages.cursors().resolve(in.argument(2));
-      ScanOptions options = ScanOptions.parse(in, 3);
-      return StepPlan.one(
-          options.page(in.key(1), type, from.after(), pages.largestPage()),
-          answers -> options.reply(type, from, answers, pages));
-    }
-  }
+  /** An {@link ElementScan}. */
+  public record OfElements(CollectionType type) implements Paged {}
 
   private static final int PAGE = 1000;
-  private static final int LIST_GROWTH = 16;
-  private static final int SAMPLE = 64;
+  private static final int MAX_DRAWS = 64;
   private static final String OF_USER = " that the user may read and write";
 
   private final Arguments in;
@@ -72,11 +60,7 @@ public final class ScanCommands {
         read("scan", -2, ScanCommands::scan, "Iterates over the keys; MATCH, COUNT, TYPE"),
         read("keys", 2, ScanCommands::keys, "Returns all keys that match a pattern")
             .with(Trait.DANGEROUS),
-        read(
-            "randomkey",
-            1,
-            ScanCommands::randomKey,
-            "Returns a random key; some keys are more likely than others"));
+        read("randomkey", 1, ScanCommands::randomKey, "Returns a random key"));
   }
 
   public static List<DataCommand> serverRows() {
@@ -117,33 +101,29 @@ public final class ScanCommands {
 
   private Runnable scan() {
     Cursors.Position from = pages.cursors().resolve(in.argument(1));
-    Optional<Key> after = from.after().map(Key::new);
     ScanOptions options = ScanOptions.parse(in, 2);
     Bytes prefix = prefixOf(options.match());
-    int limit = (int) Math.min(options.count(), pages.largestPage());
-    return () ->
-        pages.names(
-            database,
-            prefix,
-            after,
-            limit,
-            page -> pages.reply(from.deferral().orElseGet(() -> scanned(options, from, page))));
+    ScanRun.Source source =
+        (after, limit, next) ->
+            pages.names(
+                database,
+                prefix,
+                after.map(Key::new),
+                limit,
+                page -> next.accept(slice(options, page)));
+    return new ScanRun(pages, Cursors.Cache.KEYS, from, options.count(), source);
   }
 
-  private ReplyValue scanned(ScanOptions options, Cursors.Position from, Result.Page page) {
-    List<ReplyValue> found = new ArrayList<>();
+  private ScanRun.Slice slice(ScanOptions options, Result.Page page) {
+    List<Bytes> found = new ArrayList<>();
     for (Result.Entry entry : page.entries()) {
       Bytes name = Database.name(entry.key());
       if ((options.type().isEmpty() || options.type().equalsIgnoreCase(pages.typeOf(entry)))
-          && pages.matches(options.match(), name)) {
-        found.add(ReplyValue.bulk(name));
+          && pages.matches(options.match(), name, Bytes.EMPTY)) {
+        found.add(name);
       }
     }
-    String next = lastKey(page).map(key -> pages.cursors().afterKey(key.bytes(), from)).orElse("0");
-    if (!next.equals("0")) {
-      pages.awaitCursor();
-    }
-    return ReplyValue.array(ReplyValue.text(next), ReplyValue.array(found));
+    return new ScanRun.Slice(page.entries().size(), found, lastKey(page).map(Key::bytes));
   }
 
   private Runnable keys() {
@@ -152,26 +132,20 @@ public final class ScanCommands {
     return () -> listKeys(glob, range);
   }
 
-  /** Begins again if the list outgrows its memory, since waiting lists would fill the heap. */
   private void listKeys(Glob glob, List<Range> range) {
     KeyList found = new KeyList(pages.replyBytes());
     KeyPages.Visitor collect =
         (keys, next) -> {
           for (Key key : keys) {
             Bytes name = Database.name(key);
-            if (pages.matches(glob, name) && !found.add(name)) {
+            if (pages.matches(glob, name, Bytes.EMPTY) && !found.add(name)) {
               pages.reply(found.tooLarge("use SCAN"));
               return;
             }
           }
-          if (found.bytes() <= pages.reservedBytes()) {
-            next.run();
-          } else {
-            long bytes = Math.min(LIST_GROWTH * found.bytes(), pages.replyBytes());
-            pages.reserve(bytes, () -> listKeys(glob, range));
-          }
+          found.whenPaid(pages, next, () -> listKeys(glob, range));
         };
-    walk(range, Optional.empty(), collect, () -> pages.reply(found.reply()));
+    walk(range, Optional.empty(), 0, collect, () -> pages.reply(found.reply()));
   }
 
   private void count() {
@@ -180,29 +154,41 @@ public final class ScanCommands {
 
   private Runnable randomKey() {
     SplittableRandom random = new SplittableRandom(in.context().seed());
-    byte[] anywhere = new byte[2];
-    random.nextBytes(anywhere);
-    return () -> pick(Optional.of(Database.key(database, Bytes.wrap(anywhere))), random);
+    return () -> draw(random, pages.canDraw() ? MAX_DRAWS : 0);
   }
 
-  /** Picks one of the next keys, or one of the first keys if none follows. */
-  private void pick(Optional<Key> after, SplittableRandom random) {
-    pages.names(
+  private void draw(SplittableRandom random, int left) {
+    if (left == 0) {
+      drawFromList(random);
+      return;
+    }
+    pages.draw(
         database,
-        Bytes.EMPTY,
-        after,
-        SAMPLE,
-        page -> {
-          List<Result.Entry> some = page.entries();
-          if (!some.isEmpty()) {
-            Key key = some.get(random.nextInt(some.size())).key();
-            pages.reply(ReplyValue.bulk(Database.name(key)));
-          } else if (after.isPresent()) {
-            pick(Optional.empty(), random);
+        random.nextLong(),
+        drawn -> {
+          if (drawn.key().isPresent() || drawn.among() == 0) {
+            replyWith(drawn.key());
           } else {
-            pages.reply(ReplyValue.NULL);
+            draw(random, left - 1);
           }
         });
+  }
+
+  /** For a database of which few stored keys count. A rolling upgrade lists only one page. */
+  private void drawFromList(SplittableRandom random) {
+    DrawnKey[] drawn = {DrawnKey.NONE};
+    Runnable end = () -> replyWith(drawn[0].key());
+    KeyPages.Visitor join =
+        (keys, next) -> {
+          DrawnKey ofPage = DrawnKey.among(keys, random.nextLong());
+          drawn[0] = DrawnKey.join(List.of(drawn[0], ofPage), random.nextLong());
+          (pages.canDraw() ? next : end).run();
+        };
+    walk(List.of(new Range(database, Bytes.EMPTY)), Optional.empty(), 0, join, end);
+  }
+
+  private void replyWith(Optional<Key> key) {
+    pages.reply(key.map(it -> ReplyValue.bulk(Database.name(it))).orElse(ReplyValue.NULL));
   }
 
   private Runnable flush() {
@@ -215,7 +201,7 @@ public final class ScanCommands {
     return () ->
         pages.flush(
             flushed(all, database, prefixes),
-            (visitor, end) -> walk(ranges, Optional.empty(), visitor, end));
+            (visitor, end) -> walk(ranges, Optional.empty(), 0, visitor, end));
   }
 
   /** The prefixes of the stored keys whose names have these, in all databases or in one. */
@@ -236,7 +222,7 @@ public final class ScanCommands {
 
   /** Visits page by page. It misses keys that are added before its position in the meantime. */
   private void walk(
-      List<Range> ranges, Optional<Key> after, KeyPages.Visitor visitor, Runnable end) {
+      List<Range> ranges, Optional<Key> after, long read, KeyPages.Visitor visitor, Runnable end) {
     if (ranges.isEmpty()) {
       end.run();
       return;
@@ -246,10 +232,11 @@ public final class ScanCommands {
           Optional<Key> last = lastKey(page);
           List<Range> rest = last.isPresent() ? ranges : ranges.subList(1, ranges.size());
           List<Key> keys = page.entries().stream().map(Result.Entry::key).toList();
-          visitor.visit(keys, () -> walk(rest, last, visitor, end));
+          visitor.visit(keys, () -> walk(rest, last, read + 1, visitor, end));
         };
     Range range = ranges.getFirst();
-    pages.names(range.database, range.prefix, after, Math.min(PAGE, pages.largestPage()), visit);
+    int limit = ScanPages.size(Math.min(PAGE, pages.largestPage()), read);
+    pages.names(range.database, range.prefix, after, limit, visit);
   }
 
   /** Throws if the keys with this prefix are those of another database. */

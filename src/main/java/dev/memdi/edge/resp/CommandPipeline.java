@@ -8,6 +8,7 @@ import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.StepAnswers;
+import dev.memdi.command.scan.ElementScan;
 import dev.memdi.edge.resp.PipelineReplies.BatchReply;
 import dev.memdi.edge.resp.PipelineReplies.UnblockedReply;
 import dev.memdi.edge.resp.client.Client;
@@ -232,7 +233,7 @@ final class CommandPipeline {
       WireRequest request = inbox.first();
       Optional<Command> found = backend.commands().find(request.words());
       boolean blocks = found.isPresent() && mayBlock(found.get(), request);
-      boolean batched = found.isEmpty() || (!blocks && joinsBatch(found.get(), waiting));
+      boolean batched = found.isEmpty() || (!blocks && joinsBatch(found.get(), request, waiting));
       weight += request.weight();
       boolean inOrder =
           found.isEmpty() || writes.admits(found.get(), request.words(), waiting.isEmpty());
@@ -300,8 +301,11 @@ final class CommandPipeline {
   }
 
   /** A report that waited for an earlier reply would not count toward {@link #LARGE}. */
-  private static boolean joinsBatch(Command command, List<Supplier<Reply>> waiting) {
-    return command.mode() == Command.Mode.BATCHED && (waiting.isEmpty() || !command.isReport());
+  private static boolean joinsBatch(
+      Command command, WireRequest request, List<Supplier<Reply>> waiting) {
+    return command.mode() == Command.Mode.BATCHED
+        && (waiting.isEmpty() || !command.isReport())
+        && !ElementScan.mayBeLong(command.name(), request.words());
   }
 
   static boolean mayBlock(Command command, WireRequest request) {

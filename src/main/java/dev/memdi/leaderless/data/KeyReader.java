@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Context;
+import dev.memdi.api.DrawnKey;
 import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -78,6 +79,7 @@ public final class KeyReader {
       case Operation.Elements elements -> elements(elements);
       case Operation.Fetch _, Operation.UnchangedSince _, Operation.Call _ ->
           new Result.Failed(Refusal.Invalid.needsLeader("this read"));
+      case Operation.Draw(Bytes prefix, long seed) -> draw(prefix, seed).result();
       case Operation.Count count -> new Result.Counted(count(count.prefix()));
     };
   }
@@ -277,6 +279,27 @@ public final class KeyReader {
           return true;
         });
     return count[0];
+  }
+
+  /** The heap draws among its rows, with the tombstones. An engine finds no row by its rank. */
+  private DrawnKey draw(Bytes prefix, long seed) {
+    List<Key> drawn = new ArrayList<>(1);
+    if (table.isInEngine()) {
+      long among = count(prefix);
+      long[] skips = {DrawnKey.rank(seed, among)};
+      visit(prefix, Optional.empty(), false, (key, _) -> skips[0]-- > 0 || !drawn.add(key));
+      return new DrawnKey(among, drawn.stream().findFirst());
+    }
+    KeyTable.View all = table.contents();
+    Bytes rows = TableKeys.of(prefix);
+    long among = all.count(rows) - (rows.isEmpty() ? all.count(TableKeys.ELEMENTS) : 0);
+    if (among > 0) {
+      all.select(
+          rows,
+          new long[] {DrawnKey.rank(seed, among)},
+          (row, _) -> drawn.add(TableKeys.owner(row)));
+    }
+    return new DrawnKey(among, drawn.stream().filter(key -> shown(key).isPresent()).findFirst());
   }
 
   private interface Visitor {

@@ -2,6 +2,8 @@ package dev.memdi.routing.command;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.command.scan.CursorNumbers;
@@ -45,7 +47,10 @@ public record NodeCursors(Cursors cursors) implements Extension {
         new Peers.StatefulService() {
           @Override
           public Bytes handle(NodeId from, PeerNote note) {
-            cursors.copy(new Cursors.Entry(CACHES.get(note.kind()), note.number(), note.name()));
+            // Nodes of release 0.6.0 send no number of pages, and ignore it.
+            long pages = note.body().isEmpty() ? 0 : new ByteReader(note.body()).takeVarint();
+            Cursors.Place place = new Cursors.Place(note.name(), pages);
+            cursors.copy(new Cursors.Entry(CACHES.get(note.kind()), note.number(), place));
             return Bytes.EMPTY;
           }
 
@@ -67,7 +72,10 @@ public record NodeCursors(Cursors cursors) implements Extension {
   }
 
   private static PeerNote note(Cursors.Entry entry) {
+    ByteWriter pages = new ByteWriter();
+    pages.putVarint(entry.place().pages());
+    int kind = CACHES.indexOf(entry.cache());
     return new PeerNote(
-        PeerNote.Topic.CURSORS, CACHES.indexOf(entry.cache()), entry.number(), entry.name());
+        PeerNote.Topic.CURSORS, kind, entry.number(), entry.place().name(), pages.toBytes());
   }
 }

@@ -2,18 +2,20 @@ package dev.memdi.routing.guard;
 
 import dev.memdi.access.Prefixes;
 import dev.memdi.api.Database;
+import dev.memdi.api.DrawnKey;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
+import dev.memdi.api.ScanPages;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Lists or counts only the keys that a user's patterns match. It reads pages until it finds a
- * match, because a page that ends with a forbidden key would reveal that key.
+ * Lists, counts or draws only the keys that a user's patterns match. It reads pages until it finds
+ * a match, because a page that ends with a forbidden key would reveal that key.
  */
 final class MatchingKeys {
   private static final int PAGE = 1_000;
@@ -23,8 +25,9 @@ final class MatchingKeys {
   private final Operation read;
   private final Consumer<Outcome> whenDone;
   private long count;
+  private long pages;
 
-  /** {@code read} lists or counts the keys with a prefix. */
+  /** {@code read} lists, counts or draws the keys with a prefix. */
   MatchingKeys(
       BiConsumer<Operation, Consumer<Outcome>> execution,
       Prefixes readable,
@@ -42,15 +45,22 @@ final class MatchingKeys {
   }
 
   private Operation page(Optional<Key> after) {
+    int limit = ScanPages.size(PAGE, pages++);
     return switch (read) {
-      case Operation.Scan scan -> new Operation.Scan(scan.prefix(), after, PAGE);
-      case Operation.Names names -> new Operation.Names(names.prefix(), after, PAGE);
-      case Operation.Count all -> new Operation.Names(all.prefix(), after, PAGE);
+      case Operation.Scan scan -> new Operation.Scan(scan.prefix(), after, limit);
+      case Operation.Names names -> new Operation.Names(names.prefix(), after, limit);
+      case Operation.Count all -> new Operation.Names(all.prefix(), after, limit);
       default -> throw new IllegalArgumentException("it lists no keys: " + read);
     };
   }
 
   private void arrived(Outcome outcome) {
+    if (read instanceof Operation.Draw && outcome instanceof Outcome.Done done) {
+      DrawnKey drawn =
+          DrawnKey.of(done.result()).filter(it -> readable.contains(Database.name(it)));
+      whenDone.accept(new Outcome.Done(drawn.result(), done.assurance()));
+      return;
+    }
     if (!(outcome instanceof Outcome.Done(Result.Page page, var assurance))) {
       whenDone.accept(outcome);
       return;

@@ -94,6 +94,8 @@ record PermittedKeys(
       case Operation.Names(Bytes prefix, var after, int limit) ->
           each(prefix, part -> new Operation.Names(part, after, limit));
       case Operation.Count(Bytes prefix) -> each(prefix, Operation.Count::new);
+      case Operation.Draw(Bytes prefix, long seed) ->
+          each(prefix, part -> new Operation.Draw(part, seed));
       default -> List.of();
     };
   }

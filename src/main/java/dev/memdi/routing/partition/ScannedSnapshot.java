@@ -10,6 +10,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
+import dev.memdi.api.ScanPages;
 import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.routing.ShardCopy;
 import java.time.Duration;
@@ -32,6 +33,7 @@ final class ScannedSnapshot implements ShardCopy {
 
   private final BiConsumer<Request, Consumer<Outcome>> partition;
   private final Deque<Result.Entry> collections = new ArrayDeque<>(); // with their types as values
+  private long pages;
   private boolean hasAllValues;
   private boolean hasAllNames;
   private Optional<Key> after = Optional.empty();
@@ -57,15 +59,16 @@ final class ScannedSnapshot implements ShardCopy {
   }
 
   private synchronized Operation.Read read() {
+    int limit = ScanPages.size(PAGE, pages++);
     if (!hasAllValues) {
-      return new Operation.Scan(Bytes.EMPTY, after, PAGE);
+      return new Operation.Scan(Bytes.EMPTY, after, limit);
     }
     if (collections.isEmpty()) {
-      return new Operation.Names(Bytes.EMPTY, after, PAGE);
+      return new Operation.Names(Bytes.EMPTY, after, limit);
     }
     Result.Entry first = collections.getFirst();
     return new Operation.Elements(
-        first.key(), type(first), new ElementQuery.Page(afterElement, PAGE));
+        first.key(), type(first), new ElementQuery.Page(afterElement, limit));
   }
 
   private static CollectionType type(Result.Entry name) {

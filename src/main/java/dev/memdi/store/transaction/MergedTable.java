@@ -3,11 +3,13 @@ package dev.memdi.store.transaction;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.Database;
+import dev.memdi.api.DrawnKey;
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.command.Keys;
 import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.table.Elements;
+import dev.memdi.table.RankedCells;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import dev.memdi.table.WritableTable;
@@ -56,7 +58,7 @@ public final class MergedTable implements WritableTable {
     CommitRules rules();
 
     /** The answer of the shard's leader. It is worthless if the run then {@link #lacksData}. */
-    long ask(int shard, ShardQuestion question);
+    ShardQuestion.Answer ask(int shard, ShardQuestion question);
 
     /** Writes that take precedence over the snapshots; null unless the batch is pipelined. */
     @Nullable UncommittedWrites uncommitted();
@@ -96,6 +98,7 @@ public final class MergedTable implements WritableTable {
   private final Map<Integer, SeenDeadlines> deadlines = new HashMap<>();
   private final List<Flush> flushes = new ArrayList<>();
   private final Set<Key> peeked = new HashSet<>(); // touched, but not used
+  private final List<Key> absent = new ArrayList<>(); // touched, and in no shard
   private final Map<Bytes, Long> counts = new HashMap<>(); // of the prefixes that were counted
   private @Nullable MergedNames names; // most runs list nothing
   private boolean listed;
@@ -290,7 +293,8 @@ public final class MergedTable implements WritableTable {
     forEachShard((_, shard) -> {
       long time = shards.shardTime(shard);
       // A snapshot has no deadlines, so it would count the expired keys that are still stored.
-      count[0] += shards.ask(shard, new ShardQuestion(ShardQuestion.Kind.COUNT, prefix, time));
+      count[0] +=
+          shards.ask(shard, new ShardQuestion(ShardQuestion.Kind.COUNT, prefix, time)).number();
       // any deadline up to then may have counted
       deadlines.put(shard, new SeenDeadlines(time, time + 1));
       Objects.requireNonNull(revisions.get(shard))
@@ -314,6 +318,23 @@ public final class MergedTable implements WritableTable {
       count += page.size();
     }
     return count;
+  }
+
+  /** Draws among the stored keys with a prefix, and all others that the run may have created. */
+  public DrawnKey draw(Bytes prefix, long seed) {
+    if (!flushes.isEmpty()) {
+      return new DrawnKey(1, Optional.empty()); // few stored keys count, so the caller lists them
+    }
+    List<DrawnKey> parts = new ArrayList<>(List.of(DrawnKey.among(absent, seed)));
+    forEachShard((copy, shard) -> {
+      if (copy.keys() instanceof RankedCells) {
+        parts.add(copy.draw(prefix, seed));
+      } else { // the ranks of an engine or of another node would take a scan here
+        var drawn = shards.ask(shard, new ShardQuestion(ShardQuestion.Kind.DRAW, prefix, seed));
+        parts.add(new DrawnKey(drawn.number(), drawn.key()));
+      }
+    });
+    return DrawnKey.join(parts, seed).filter(key -> isUnder(prefix, key) && peek(key) != null);
   }
 
   /** Makes the run depend on all keys of all shards, and visits those that it may use. */
@@ -366,7 +387,7 @@ public final class MergedTable implements WritableTable {
       return Keys.NO_KEY;
     }
     var kind = frequency ? ShardQuestion.Kind.FREQUENCY : ShardQuestion.Kind.IDLE_TIME;
-    long use = shards.ask(shardOf(key), new ShardQuestion(kind, key.bytes(), 0));
+    long use = shards.ask(shardOf(key), new ShardQuestion(kind, key.bytes(), 0)).number();
     heap += HEAP_PER_KEY + key.bytes().length();
     if (stored == null || use == Keys.NOT_RECORDED) {
       return use;
@@ -394,6 +415,9 @@ public final class MergedTable implements WritableTable {
     StoredValue stored = written == null ? copy.get(key) : written.stored();
     long revision = 0;
     if (stored == null || stored.isRemoval() || isDue(stored, shard)) {
+      if (stored == null) {
+        absent.add(key);
+      }
       stored = StoredValue.removal(key.bytes(), 0);
     } else if (written == null) {
       revision = stored.revision();

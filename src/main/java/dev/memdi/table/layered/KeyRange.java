@@ -36,13 +36,15 @@ record KeyRange(byte[] from, byte[] to) {
   }
 
   /** Returns whether the visitor would continue. */
+  @SuppressWarnings("ReferenceEquality") // an equal key of a client is an ordinary bound
   boolean scan(OrderedCells cells, boolean backward, BPlusTree.Visitor visitor) {
     boolean[] continues = {true};
     BPlusTree.Visitor noting = stored -> continues[0] = visitor.visit(stored);
+    byte[] end = to == END ? null : to; // a key may be above END
     if (backward) {
-      cells.scanBackward(from, to, noting);
+      cells.scanBackward(from, end, noting);
     } else {
-      cells.scan(from, to, noting);
+      cells.scan(from, end, noting);
     }
     return continues[0];
   }

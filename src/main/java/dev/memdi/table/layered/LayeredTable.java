@@ -17,10 +17,13 @@ import org.jspecify.annotations.Nullable;
  * so the number of keys and their bytes are exact.
  */
 public final class LayeredTable extends Table {
+  private static final byte[] ALL = {};
+
   private final LayeredStore store;
   private final LayeredTree keys;
   private final LayeredElements elements;
   private Size size = Size.NONE;
+  private @Nullable RankCache ranks; // of keys; writes pay for it only after the first draw
 
   public LayeredTable(ReplicaStores stores) {
     this(new LayeredStore(stores));
@@ -78,6 +81,9 @@ public final class LayeredTable extends Table {
   protected @Nullable StoredValue putKey(byte[] key, StoredValue stored) {
     StoredValue before = keys.put(key, stored);
     size = size.replacing(before, stored);
+    if (ranks != null && before == null) {
+      ranks.added(ALL, size, key);
+    }
     return before;
   }
 
@@ -85,7 +91,25 @@ public final class LayeredTable extends Table {
   protected @Nullable StoredValue removeKey(byte[] key) {
     StoredValue before = keys.remove(key);
     size = size.replacing(before, null);
+    if (ranks != null && before != null) {
+      ranks.changed(ALL, new KeyRange(key, OrderedCells.after(key)), -1);
+    }
     return before;
+  }
+
+  @Override
+  protected long rank(byte[] key) {
+    return ranks().rank(ALL, count(), key);
+  }
+
+  @Override
+  protected @Nullable StoredValue at(long rank) {
+    return ranks().at(ALL, count(), rank);
+  }
+
+  private RankCache ranks() {
+    ranks = ranks == null ? new RankCache(keys) : ranks;
+    return ranks;
   }
 
   @Override
@@ -103,6 +127,7 @@ public final class LayeredTable extends Table {
     LayeredView other = (LayeredView) view;
     store.restore(other.delta());
     size = other.keySize();
+    ranks = null;
     ttls().restore(other.ttls());
     elements.restore(other.elementSize());
   }

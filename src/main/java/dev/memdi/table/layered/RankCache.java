@@ -125,7 +125,7 @@ final class RankCache {
 
   private long count(byte[] from, byte[] to, long max) {
     long[] count = {0};
-    rows.scan(from, to, _ -> ++count[0] < max);
+    new KeyRange(from, to).scan(rows, false, _ -> ++count[0] < max);
     return count[0];
   }
 

@@ -17,6 +17,7 @@ class FeatureTest {
     "COMMAND_OPTIONS, 11",
     "PENDING_OWNERS, 11",
     "RETURN_DEADLINES, 12",
+    "KEY_ORDER, 12",
     "NOTIFICATION_POLLS, 12"
   })
   void featuresKeepTheLevelsThatLogsHave(Feature feature, int level) {

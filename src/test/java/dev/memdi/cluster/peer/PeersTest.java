@@ -167,7 +167,8 @@ class PeersTest {
     Cursors cursors = cursorsOf(a);
     List.of(b, c).forEach(PeersTest::cursorsOf);
     network.showAll();
-    String cursor = cursors.afterKey(Bytes.utf8("last"), cursors.resolve(Bytes.utf8("0")));
+    String cursor =
+        cursors.after(Cursors.Cache.KEYS, Bytes.utf8("last"), cursors.resolve(Bytes.utf8("0")));
     network.awaitHandled(a);
     for (String name : List.of("a", "b", "c")) {
       cursors = cursorsOf(network.start(name));

@@ -20,10 +20,10 @@ class CursorsTest {
 
   @Test
   void scansThatContinueEvictNoOtherCursor() {
-    String waiting = cursors.afterKey(NAME, start);
+    String waiting = cursors.after(Cursors.Cache.KEYS, NAME, start);
     for (int page = 0; page < 100; page++) {
-      resolve(cursors.afterKey(Bytes.utf8("k" + page), start));
-      cursors.afterElement(Bytes.utf8("abandoned"), start);
+      resolve(cursors.after(Cursors.Cache.KEYS, Bytes.utf8("k" + page), start));
+      cursors.after(Cursors.Cache.ELEMENTS, Bytes.utf8("abandoned"), start);
     }
     assertThat(resolve(waiting).after()).contains(NAME);
     assertThat(resolve(waiting).after()).as("repeated").contains(NAME);
@@ -31,8 +31,8 @@ class CursorsTest {
 
   @Test
   void longNamesTakeBoundedMemory() {
-    String first = cursors.afterKey(NAME, start);
-    String last = cursors.afterKey(Bytes.wrap(new byte[2000]), start);
+    String first = cursors.after(Cursors.Cache.KEYS, NAME, start);
+    String last = cursors.after(Cursors.Cache.KEYS, Bytes.wrap(new byte[2000]), start);
     assertThat(resolve(first).after()).isEmpty();
     assertThat(resolve(last).after()).isPresent();
   }
@@ -40,36 +40,37 @@ class CursorsTest {
   @Test
   void onlyScriptsShareTheCursorOfAName() {
     Cursors ofScript = cursors.unreported(_ -> {});
-    String first = ofScript.afterKey(NAME, start);
-    String other = ofScript.afterKey(OTHER, start);
+    String first = ofScript.after(Cursors.Cache.KEYS, NAME, start);
+    String other = ofScript.after(Cursors.Cache.KEYS, OTHER, start);
     assertThat(resolve(first).after()).contains(NAME);
     assertThat(resolve(other).after()).contains(OTHER);
-    assertThat(cursors.unreported(_ -> {}).afterKey(NAME, start)).isEqualTo(first);
-    assertThat(cursors.afterKey(NAME, start)).isNotEqualTo(first);
+    assertThat(cursors.unreported(_ -> {}).after(Cursors.Cache.KEYS, NAME, start)).isEqualTo(first);
+    assertThat(cursors.after(Cursors.Cache.KEYS, NAME, start)).isNotEqualTo(first);
   }
 
   @Test
   void scriptGetsNoCursorThatTheCounterMaySoonReach() {
     Cursors ofScript = cursors.unreported(_ -> {});
-    String first = ofScript.afterKey(NAME, start);
+    String first = ofScript.after(Cursors.Cache.KEYS, NAME, start);
     cursors.numbers().resume(CYCLE - 10, _ -> {});
 
-    assertThat(ofScript.afterKey(NAME, start)).isNotEqualTo(first);
+    assertThat(ofScript.after(Cursors.Cache.KEYS, NAME, start)).isNotEqualTo(first);
   }
 
   @Test
   void numbersStayAboveThoseOfRedisAndWithin31BitsWhenTheCounterWraps() {
     cursors.numbers().resume(CYCLE - 1, _ -> {});
-    assertThat(cursors.afterKey(NAME, resolve("1108"))).isEqualTo("" + Integer.MAX_VALUE);
-    assertThat(cursors.afterKey(NAME, start)).isEqualTo("" + (1 << 30));
+    assertThat(cursors.after(Cursors.Cache.KEYS, NAME, resolve("1108")))
+        .isEqualTo("" + Integer.MAX_VALUE);
+    assertThat(cursors.after(Cursors.Cache.KEYS, NAME, start)).isEqualTo("" + (1 << 30));
   }
 
   @Test
   void counterSkipsANumberThatIsStillRemembered() {
-    String old = cursors.afterKey(OTHER, start);
+    String old = cursors.after(Cursors.Cache.KEYS, OTHER, start);
     cursors.numbers().resume(CYCLE, _ -> {});
 
-    assertThat(cursors.afterKey(NAME, start)).isNotEqualTo(old);
+    assertThat(cursors.after(Cursors.Cache.KEYS, NAME, start)).isNotEqualTo(old);
   }
 
   /** Among so many random numbers of 30 bits, about 18 would be equal. */
@@ -77,7 +78,7 @@ class CursorsTest {
   void forgottenNumbersDoNotReturn() {
     Set<String> issued = new HashSet<>();
     for (int page = 0; page < 200_000; page++) {
-      issued.add(cursors.afterKey(NAME, start));
+      issued.add(cursors.after(Cursors.Cache.KEYS, NAME, start));
     }
     assertThat(issued.size()).isEqualTo(200_000);
   }
@@ -99,18 +100,20 @@ class CursorsTest {
   @Test
   void numberThatTwoNodesHaveIssuedKeepsTheLowerName() {
     for (List<Bytes> names : List.of(List.of(NAME, OTHER), List.of(OTHER, NAME))) {
-      String cursor = cursors.afterKey(names.getFirst(), start);
-      cursors.copy(new Cursors.Entry(Cursors.Cache.KEYS, Long.parseLong(cursor), names.getLast()));
+      String cursor = cursors.after(Cursors.Cache.KEYS, names.getFirst(), start);
+      cursors.copy(
+          new Cursors.Entry(
+              Cursors.Cache.KEYS, Long.parseLong(cursor), new Cursors.Place(names.getLast(), 1)));
       assertThat(resolve(cursor).after()).contains(NAME);
     }
   }
 
   @Test
   void cursorOfAnEarlierReleaseContinues() {
-    cursors.copy(new Cursors.Entry(Cursors.Cache.KEYS, 9232063040072L, NAME));
+    cursors.copy(new Cursors.Entry(Cursors.Cache.KEYS, 9232063040072L, new Cursors.Place(NAME, 7)));
 
     assertThat(resolve("9232063040072"))
-        .isEqualTo(new Cursors.Position(Optional.of(NAME), false, Optional.empty()));
+        .isEqualTo(new Cursors.Position(Optional.of(NAME), 7, false, Optional.empty()));
   }
 
   @Test
@@ -122,11 +125,11 @@ class CursorsTest {
       Cursors.Position from = resolve(cursor);
       int page = from.after().map(name -> Integer.parseInt(name.utf8())).orElse(0) + 1;
       pages.add(page);
-      cursor = ofScript.afterKey(Bytes.utf8("" + page), from);
+      cursor = ofScript.after(Cursors.Cache.KEYS, Bytes.utf8("" + page), from);
       for (int other = 0; other < 50; other++) {
-        resolve(ofScript.afterKey(Bytes.utf8("" + other), start));
-        cursors.afterKey(NAME, start);
-        cursors.afterElement(NAME, start);
+        resolve(ofScript.after(Cursors.Cache.KEYS, Bytes.utf8("" + other), start));
+        cursors.after(Cursors.Cache.KEYS, NAME, start);
+        cursors.after(Cursors.Cache.ELEMENTS, NAME, start);
       }
     }
     assertThat(pages).containsExactly(1, 1, 2, 3, 4);

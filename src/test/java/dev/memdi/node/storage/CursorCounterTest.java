@@ -53,7 +53,7 @@ class CursorCounterTest {
 
   private void issue(int count) {
     for (int i = 0; i < count; i++) {
-      cursors.afterKey(Bytes.utf8("k"), cursors.resolve(Bytes.utf8("0")));
+      cursors.after(Cursors.Cache.KEYS, Bytes.utf8("k"), cursors.resolve(Bytes.utf8("0")));
     }
   }
 }

@@ -37,7 +37,7 @@ class NodeCursorsTest {
   void nodesIssueDifferentNumbersWithoutHearingOfEachOther() {
     Set<String> issued = new HashSet<>();
     for (int page = 0; page < 100; page++) {
-      nodes.forEach(node -> issued.add(node.afterKey(NAME, node.resolve(START))));
+      nodes.forEach(node -> issued.add(node.after(Cursors.Cache.KEYS, NAME, node.resolve(START))));
     }
     assertThat(issued).hasSize(300);
   }
@@ -56,7 +56,7 @@ class NodeCursorsTest {
         assertThat(from.deferral()).contains(emptyPage(cursor));
       } else {
         page = from.after().map(name -> Integer.parseInt(name.utf8())).orElse(0) + 1;
-        cursor = node.afterKey(Bytes.utf8("" + page), from);
+        cursor = node.after(Cursors.Cache.KEYS, Bytes.utf8("" + page), from);
       }
       network.run(100);
     }
@@ -75,9 +75,9 @@ class NodeCursorsTest {
   @Test
   void otherNodesKeepTheCursorOfARestartedScanApart() {
     Cursors a = nodes.getFirst();
-    String cursor = a.afterElement(NAME, a.resolve(Bytes.utf8("1108")));
+    String cursor = a.after(Cursors.Cache.ELEMENTS, NAME, a.resolve(Bytes.utf8("1108")));
     for (int other = 0; other < 100; other++) {
-      a.afterElement(NAME, a.resolve(START));
+      a.after(Cursors.Cache.ELEMENTS, NAME, a.resolve(START));
     }
     network.settle();
     Cursors restarted = start("c");

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /** Shards whose data is all at hand, for a batch that is not pipelined. */
 public interface LocalShards extends MergedTable.Shards {
   @Override
-  default long ask(int shard, ShardQuestion question) {
+  default ShardQuestion.Answer ask(int shard, ShardQuestion question) {
     throw new UnsupportedOperationException();
   }
 

@@ -178,8 +178,9 @@ class MergedTableTest implements LocalShards {
   }
 
   @Override
-  public long ask(int shard, ShardQuestion question) {
-    return shards.get(shard).countAt(question.name(), question.shardTime());
+  public ShardQuestion.Answer ask(int shard, ShardQuestion question) {
+    long count = shards.get(shard).countAt(question.name(), question.number());
+    return new ShardQuestion.Answer(count, Optional.empty());
   }
 
   @Override

@@ -6,12 +6,14 @@ import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Database;
+import dev.memdi.api.DrawnKey;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.StepAnswers;
@@ -128,6 +130,16 @@ final class ConnectionPages implements KeyPages {
   }
 
   @Override
+  public void elements(Step page, Consumer<StepAnswers> next) {
+    submit(
+        ((Step.Inspect) page).read(),
+        outcome -> {
+          StepAnswers answer = new StepAnswers(outcome);
+          ifDone(answer, () -> next.accept(answer));
+        });
+  }
+
+  @Override
   public void count(int database, LongConsumer next) {
     if (call.client().router().checks().hidesAll(Database.prefix(database))) {
       next.accept(0);
@@ -136,6 +148,20 @@ final class ConnectionPages implements KeyPages {
     read(
         new Operation.Count(Database.prefix(database)),
         result -> next.accept(((Result.Counted) result).keys()));
+  }
+
+  @Override
+  public boolean canDraw() {
+    return Feature.KEY_ORDER.isIn(call.router().level());
+  }
+
+  @Override
+  public void draw(int database, long seed, Consumer<DrawnKey> next) {
+    if (call.client().router().checks().hidesAll(Database.prefix(database))) {
+      next.accept(DrawnKey.NONE);
+      return;
+    }
+    read(new Operation.Draw(Database.prefix(database), seed), it -> next.accept(DrawnKey.of(it)));
   }
 
   @Override
@@ -223,7 +249,7 @@ final class ConnectionPages implements KeyPages {
   }
 
   private void submit(Operation operation, Consumer<Outcome> next) {
-    if ((operation instanceof Operation.Names || operation instanceof Operation.Count)
+    if (operation.keys().isEmpty()
         && !call.command().has(Command.Flag.WRITE)
         && call.backend().redirection().dividesKeysFor(call.client())) {
       readOwnShards(operation, next);
@@ -249,8 +275,12 @@ final class ConnectionPages implements KeyPages {
       return;
     }
     if (shards.isEmpty()) {
-      boolean counts = read instanceof Operation.Count;
-      Result none = counts ? new Result.Counted(0) : new Result.Page(List.of(), false);
+      Result none =
+          switch (read) {
+            case Operation.Count _ -> new Result.Counted(0);
+            case Operation.Draw _ -> DrawnKey.NONE.result();
+            default -> new Result.Page(List.of(), false);
+          };
       next.accept(new Outcome.Done(none, new Assurance.Linearizable()));
       return;
     }

@@ -1,13 +1,16 @@
 package dev.memdi.edge.resp.command.data;
 
+import dev.memdi.api.CollectionType;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.StepPlan;
 import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.scan.ElementScan;
 import dev.memdi.command.scan.ScanCommands;
 import dev.memdi.command.set.IntegerOrder;
 import dev.memdi.edge.resp.command.CommandRow;
@@ -57,8 +60,7 @@ public final class DataCommandRows {
     Command.Action action =
         switch (command.action()) {
           case ScanCommands.OfKeys keys -> call -> walk(keys, call);
-          case ScanCommands.OfElements elements ->
-              call -> keyed(elements.plan(call.in(), new ConnectionPages(call)));
+          case ScanCommands.OfElements(CollectionType type) -> call -> scan(type, call);
           case DataCommand.AsksLeader _ ->
               call -> atLeader(call.plan(command, call.words()).steps().getFirst(), call);
           case DataCommand.DiffersInResp3 differs -> call -> byProtocol(command, differs, call);
@@ -118,6 +120,22 @@ public final class DataCommandRows {
           call.backend().tracking().flushed(call.client());
           return reply;
         });
+  }
+
+  private static Plan scan(CollectionType type, Call call) {
+    ConnectionPages pages = new ConnectionPages(call);
+    ElementScan scan = new ElementScan(type, call.in(), pages);
+    // Tracking follows only the steps of a plan.
+    if (scan.isLong()
+        && ElementScan.mayBeLong(call.command().name(), call.words())
+        && call.client().tracker() == null) {
+      if (call.client().transaction().isEmpty()) {
+        return pages.later(scan::inSlices);
+      } else if (call.hasLeaders() && Feature.KEY_ORDER.isIn(call.router().level())) {
+        return asScript(call, List.of(call.in().key(1)));
+      }
+    }
+    return keyed(scan.inOneStep());
   }
 
   private static Plan asScript(Call call, List<Key> keys) {
