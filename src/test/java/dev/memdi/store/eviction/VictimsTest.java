@@ -6,15 +6,45 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Key;
 import dev.memdi.engine.SimEngine;
+import dev.memdi.table.MemoryTable;
 import dev.memdi.table.StoredValue;
+import dev.memdi.table.Table;
 import dev.memdi.table.layered.FlushRules;
 import dev.memdi.table.layered.LayeredTable;
 import dev.memdi.table.layered.ReplicaStores;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class VictimsTest {
+  /** The heap is sampled by rank, and an engine in rounds over all its keys. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void randomVictimsAreSpreadOverAllNames(boolean isInEngine) {
+    var engine = new SimEngine(new Random(1));
+    Table table =
+        isInEngine
+            ? new LayeredTable(new ReplicaStores("sim", engine, "r", () -> 1, FlushRules.SOUND))
+            : new MemoryTable();
+    for (int i = 0; i < 990; i++) {
+      Bytes key = Bytes.utf8((i < 99 ? "cache:" : "session:") + i);
+      table.put(StoredValue.of(key, key, 1, StoredValue.NO_DEADLINE));
+    }
+    var victims = new Victims(table, new KeyAccesses(), new Random(1));
+    List<String> chosen = new ArrayList<>();
+    for (int i = 0; i < 3000; i++) {
+      victims
+          .choose(EvictionPolicy.ALLKEYS_RANDOM, 1, Long.MAX_VALUE, 0)
+          .forEach((key, _) -> chosen.add(key.toString()));
+    }
+    assertThat(chosen.stream().filter(it -> it.startsWith("cache:")).count()).isBetween(240L, 360L);
+    assertThat(chosen.stream().distinct().count()).isGreaterThan(910);
+  }
+
   @Test
   void keysOfAnEngineAreChosenAmongThoseThatTheCutoffCameFrom() {
     var engine = new SimEngine(new Random(1));
