@@ -128,7 +128,7 @@ final class TlsDetector extends ByteToMessageDecoder {
       }
       tls.setCloseNotifyFlushTimeoutMillis(CLOSES_WITHIN_MILLIS);
       here.pipeline()
-          .addLast(tls, new ClientHandshake(nodeName, reads, opened))
+          .addLast(new InputBeforeClose(), tls, new ClientHandshake(nodeName, reads, opened))
           .remove(this); // passes on what it has read
     } else if (refusal.isEmpty()) {
       serveWithoutTls(here);

@@ -46,4 +46,9 @@ public final class Accounts {
     }
     return all;
   }
+
+  /** Closes the connection that holds the most, as the heap guard does. */
+  public static void closeLargest(MemoryAccount account) {
+    var _ = account.connections().relieve(1, 0);
+  }
 }

@@ -76,6 +76,7 @@ public final class PacedOutput extends ChannelDuplexHandler implements Connectio
   private long fromSource; // by the first in the queue, up to its estimate
   private LongConsumer sent = _ -> {};
   private BooleanSupplier isBusy = () -> false;
+  private @Nullable Runnable whenEvicted;
   private boolean sending;
   private boolean writing;
   private boolean probing;
@@ -130,6 +131,11 @@ public final class PacedOutput extends ChannelDuplexHandler implements Connectio
   /** A client that waits for the node, as in {@code EXEC}, is not slow. */
   public void excuseWhile(BooleanSupplier isBusy) {
     this.isBusy = isBusy;
+  }
+
+  /** The connection's work may outlast the channel, so it must close the account itself. */
+  public void outlastChannel(Runnable whenEvicted) {
+    this.whenEvicted = whenEvicted;
   }
 
   /** Sets the memory outside of this handler: see {@link ConnectionAccount#hold}. */
@@ -277,12 +283,15 @@ public final class PacedOutput extends ChannelDuplexHandler implements Connectio
       var _ = context.write(piece.bytes.readRetainedSlice(size), context.voidPromise());
       return;
     }
-    queue.remove();
+    forget(queue.remove());
+    var _ = context.write(piece.bytes, piece.promise);
+  }
+
+  private void forget(Piece piece) {
     ownBytes -= piece.ownBytes;
     if (piece.shared) {
       account.releaseOldest();
     }
-    var _ = context.write(piece.bytes, piece.promise);
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
@@ -303,7 +312,8 @@ public final class PacedOutput extends ChannelDuplexHandler implements Connectio
     }
     count();
     boolean isExcused = unsent() == 0 && isBusy.getAsBoolean();
-    return !channel.isWritable() || (account.bytes(Use.REPLIES) > 0 && !isExcused);
+    return channel.isOpen()
+        && (!channel.isWritable() || (account.bytes(Use.REPLIES) > 0 && !isExcused));
   }
 
   @Override
@@ -328,11 +338,17 @@ public final class PacedOutput extends ChannelDuplexHandler implements Connectio
     }
     ChannelHandlerContext first = channel.pipeline().firstContext();
     var _ = first == null ? channel.close() : first.close();
+    if (whenEvicted != null) {
+      whenEvicted.run();
+    }
   }
 
   private void discard() {
-    account.close();
+    if (whenEvicted == null) {
+      account.close();
+    }
     for (Piece piece = queue.poll(); piece != null; piece = queue.poll()) {
+      forget(piece);
       piece.bytes.release();
       if (!piece.promise.isVoid()) {
         piece.promise.tryFailure(new ClosedChannelException());

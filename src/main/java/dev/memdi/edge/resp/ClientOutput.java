@@ -99,8 +99,8 @@ final class ClientOutput {
       // dropped, so that each further answer leads here again and frees its request's memory
     }
     countMemory();
+    client.answers().requests().resume();
     if (context.channel().isActive()) {
-      client.answers().requests().resume();
       gracefulClose.closeIfDone();
     }
   }
@@ -159,7 +159,6 @@ final class ClientOutput {
   void disconnect(String why) {
     LOG.warn("disconnected client {} at {}: it {}", client.id(), client.address(), why);
     backend.clients().countCutOff();
-    client.cancelBlocking();
-    var _ = context.close();
+    client.close();
   }
 }

@@ -74,7 +74,7 @@ final class CommandPipeline {
   private int glancedShard; // of the last direct read
 
   /**
-   * {@code whenDone} runs after each batch, unless the connection has closed. {@code atPause} runs
+   * {@code whenDone} runs after each batch, unless the connection has ended. {@code atPause} runs
    * when a batch pauses between two rounds.
    */
   CommandPipeline(
@@ -202,7 +202,7 @@ final class CommandPipeline {
   }
 
   private void afterWait() {
-    if (!replies.isBusy() && context.channel().isActive()) {
+    if (!replies.isBusy() && !replies.isOver()) {
       whenDone.run();
     }
   }
@@ -249,7 +249,7 @@ final class CommandPipeline {
       if (subscribed && found.filter(this::runsScript).isPresent()) {
         replies.deferMessages();
       }
-      Plan plan = pops.begin(CommandDispatcher.plan(found, request, client, backend));
+      Plan plan = pops.begin(CommandDispatcher.plan(found, request, client, backend), blocks);
       switch (plan) {
         case Plan.Now(var reply) -> {
           if (waiting.isEmpty()) {

@@ -27,6 +27,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
@@ -42,7 +43,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Netty handler of one client connection, which decides when its requests are read and started. It
  * stops reading while too many requests wait, and {@link #whyInputWaits} names what delays the next
- * batch of its {@link CommandPipeline}. Runs on the channel's thread.
+ * batch of its {@link CommandPipeline}. If the client leaves, it outlives its channel until the
+ * received requests have run. Runs on the channel's thread.
  */
 final class Connection extends ChannelInboundHandlerAdapter {
   /** Why the connection starts no batch. */
@@ -83,6 +85,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private final long openedAt;
   private @Nullable RequestQueue inbox;
   private volatile @Nullable ChannelHandlerContext active;
+  private volatile boolean isCutOff;
   private long idleSeconds;
   private long pauseMillis;
   private boolean suspended; // until a timer or the arrival of the users calls advance
@@ -161,7 +164,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             new PushedAnswers(
                 backend.settings().limits().sessionPendingBytes(),
                 () -> onThread(context, () -> pushAnswers(context))),
-            () -> close(context),
+            () -> cutOff(context),
             new ConnectionMemory(
                 paced.account().state(false),
                 paced.account().state(true),
@@ -186,18 +189,30 @@ final class Connection extends ChannelInboundHandlerAdapter {
     paced.account().anonymousWhile(this::isUnauthenticated);
     gracefulClose = new GracefulClose(context, inbox, commands.replies(), opened);
     output = new ClientOutput(backend, context, inbox, commands.replies(), opened, gracefulClose);
+    paced.outlastChannel(opened::close);
     backend.clients().add(opened);
     context.fireChannelActive();
   }
 
   @Override
-  public void channelInactive(ChannelHandlerContext context) throws Exception {
+  public void channelInactive(ChannelHandlerContext context) {
     if (client == null) {
       return;
     }
-    inbox().close();
     client().cancelBlocking();
     output().endStall();
+    output().countMemory();
+    inbox().whenClosed(this::release);
+    boolean isLocal = !(context.channel() instanceof DuplexChannel); // ends with its HTTP request
+    if (inbox().isClosed() || isLocal || client().isJavaClient()) { // which resends its requests
+      inbox().close();
+    }
+    replies().resumeBatch();
+    advance(context);
+  }
+
+  /** The channel has closed, and no further command will start. */
+  private void release() {
     replies().closed();
     client().answers().requests().close();
     output().pushAnswers();
@@ -206,7 +221,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     backend.tracking().close(client());
     backend.clients().remove(client());
     client().memory().close();
-    super.channelInactive(context);
+    client().stats().connection().output().account().close();
   }
 
   private SetRuns runsOf(EventExecutor thread) {
@@ -339,10 +354,15 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (event instanceof ChannelInputShutdownEvent) {
       client().cancelBlocking();
       if (context.channel() instanceof DuplexChannel socket && socket.isOutputShutdown()) {
-        close(context); // both sides are closed
+        var _ = context.close(); // both sides are closed
       } else {
         advance(context);
       }
+    } else if (event instanceof ChannelOutputShutdownEvent) { // also after a failed write
+      if (client().stats().connection().isInputClosed()) {
+        var _ = context.close();
+      }
+      updateReading(context);
     }
     super.userEventTriggered(context, event);
   }
@@ -390,8 +410,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private static void close(ChannelHandlerContext context) {
+  /** The node ends the connection, so no further command starts. Thread-safe. */
+  private void cutOff(ChannelHandlerContext context) {
+    isCutOff = true;
     var _ = context.close();
+    onThread(context, inbox()::close);
   }
 
   @Override
@@ -400,10 +423,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
       LOG.warn("a connection to the keyspace {} could not be opened", keyspace, cause);
     } else if (cause instanceof IOException) {
       LOG.debug("the connection of client {} broke", client().id(), cause);
+      if (context.channel() instanceof DuplexChannel socket && socket.isOutputShutdown()) {
+        return; // a write has failed, and the end of the input closes the channel
+      }
     } else {
       LOG.error("the connection of client {} failed", client().id(), cause);
+      cutOff(context);
     }
-    close(context);
+    var _ = context.close();
   }
 
   /** Starts the next batch, or ends the connection, if it can. */
@@ -430,11 +457,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
       return Wait.SUSPENDED;
     } else if (replies().isBusy()) {
       return Wait.BATCH_IN_FLIGHT;
-    } else if (!context.channel().isWritable()) {
+    } else if (!context.channel().isWritable() && context.channel().isActive()) {
       return Wait.UNREAD_REPLIES;
     } else if (opened(held).isHeld()) {
       return Wait.OTHER_NODES;
-    } else if (inbox().isClosed() || !context.channel().isActive()) {
+    } else if (inbox().isClosed() || isCutOff) {
       return Wait.CLOSED;
     } else if (client().node().publishesTooFast()) {
       return Wait.PUBLISH_RATE;
@@ -538,6 +565,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     Reply invalidations = tracker == null ? null : tracker.afterBatch();
     if (invalidations != null) {
       output().push(invalidations);
+    }
+    if (!context.channel().isActive()) {
+      checkOutage(); // the sweeps no longer find it
     }
     gracefulClose().closeIfDone();
     if (inbox().isClosed()) {

@@ -148,8 +148,9 @@ final class PipelineReplies {
   }
 
   void writeReply(Supplier<Reply> reply, ReplyWriter out) {
+    boolean isWanted = client.wantsReplies();
     writeReply(Errors.replyOrError(reply), out);
-    earlyBytes += pops.sendIfPopped(reply, out);
+    earlyBytes += pops.sendIfPopped(reply, isWanted, out);
   }
 
   void writeReply(Reply reply, ReplyWriter out) {
@@ -173,7 +174,7 @@ final class PipelineReplies {
 
   /** Ends a batch, or sends the replies that it has at a pause. */
   void answer(BatchExecution execution, ReplyWriter out, List<Supplier<Reply>> waiting, int count) {
-    if (busy && !context.channel().isActive() && execution.mayStillWrite()) {
+    if (busy && isOver() && execution.mayStillWrite()) {
       List<Supplier<Reply>> unsent = answered(execution, waiting);
       pops.skip(unsent);
       unsent.clear();
@@ -184,7 +185,7 @@ final class PipelineReplies {
       execution.resume();
       return;
     }
-    if (!execution.isPaused() || !busy || !context.channel().isActive()) {
+    if (!execution.isPaused() || !busy || isOver()) {
       finishBatch(out, waiting, count);
       return;
     }
@@ -200,6 +201,11 @@ final class PipelineReplies {
     context.flush();
     paused = execution;
     resumeBatch();
+  }
+
+  /** A closed channel alone does not end the replies, since some commands take effect in them. */
+  boolean isOver() {
+    return inbox.isClosed() && !context.channel().isActive();
   }
 
   /** Continues a paused batch, unless the client has yet to read earlier replies. */
@@ -244,7 +250,7 @@ final class PipelineReplies {
     heldBytes = 0;
     batches++;
     backend.clients().count(requests);
-    boolean open = context.channel().isActive();
+    boolean open = !isOver();
     for (int i = 0; open && i < waiting.size(); i++) {
       writeReply(waiting.get(i), out);
     }
@@ -290,7 +296,7 @@ final class PipelineReplies {
     throw new CommandException(new Outcome.Unknown(why));
   }
 
-  /** The connection has closed. A batch that is in flight returns the popped elements itself. */
+  /** The connection has ended. A batch that is in flight returns the popped elements itself. */
   void closed() {
     if (!busy) {
       executed();

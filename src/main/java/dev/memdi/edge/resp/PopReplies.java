@@ -76,9 +76,11 @@ final class PopReplies {
   }
 
   /** Marks a pop, with a ticket if its keyspace redelivers. Other plans stay as they are. */
-  Plan begin(Plan plan) {
+  Plan begin(Plan plan, boolean blocks) {
     if (!(plan instanceof Plan.Keyed keyed) || positionOfPop(keyed) < 0) {
       return plan;
+    } else if (!blocks && !context.channel().isActive() && client.wantsReplies()) {
+      return Plan.now(Reply.OK); // its elements would only go back
     }
     router = client.router();
     checked = false;
@@ -104,7 +106,7 @@ final class PopReplies {
   }
 
   /** Sends the replies so far if the last one has elements. Returns the number of bytes. */
-  int sendIfPopped(Supplier<Reply> last, ReplyWriter out) {
+  int sendIfPopped(Supplier<Reply> last, boolean isWanted, ReplyWriter out) {
     Popped popped = last instanceof MayPop reply ? reply.popped() : null;
     if (popped == null) {
       return 0;
@@ -123,7 +125,7 @@ final class PopReplies {
         context
             .newPromise()
             .addListener(write -> {
-              if (write.isSuccess()) {
+              if (write.isSuccess() || !isWanted) {
                 written(taken);
               }
             }));

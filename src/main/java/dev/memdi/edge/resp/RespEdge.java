@@ -198,6 +198,7 @@ public final class RespEdge {
             .childOption(Listeners.READS, new PacedReads(backend.memory().account()))
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+            .childOption(ChannelOption.AUTO_CLOSE, false) // a failed write keeps unread input
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT)
             .childHandler(
                 new ChannelInitializer<Channel>() {

@@ -199,6 +199,17 @@ public final class RawRespClient implements AutoCloseable {
     socket.shutdownOutput();
   }
 
+  /** Closes without reading, in order or with a reset. What it has written is sent before. */
+  void leave(boolean resets) {
+    try {
+      socket.setTcpNoDelay(true);
+      socket.setSoLinger(resets, 0);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    close();
+  }
+
   @Override
   public void close() {
     try {

@@ -278,11 +278,16 @@ public final class Client {
     skipped = 2;
   }
 
+  /** Whether {@code CLIENT REPLY} leaves out none of the next replies. */
+  public boolean wantsReplies() {
+    return !silent && skipped == 0;
+  }
+
   /** Whether to send the next reply; must be called exactly once per reply. */
   public boolean wantsNextReply() {
-    boolean skip = skipped > 0;
-    skipped = skip ? skipped - 1 : 0;
-    return !silent && !skip;
+    boolean wants = wantsReplies();
+    skipped = Math.max(0, skipped - 1);
+    return wants;
   }
 
   /** What pays for the searches of the current batch. */
@@ -386,7 +391,7 @@ public final class Client {
     stats.blocking().ifPresent(BlockingCall::cancel);
   }
 
-  /** Closes the connection. Thread-safe. */
+  /** Closes the connection, and drops the commands that have not started. Thread-safe. */
   public void close() {
     cancelBlocking();
     close.run();

@@ -79,6 +79,7 @@ public final class RequestQueue {
   private boolean behind; // the unparsed bytes may contain complete requests
   private @Nullable String protocolError;
   private boolean closed;
+  private Runnable whenClosed = () -> {};
   private boolean isShort; // of memory, at the last parsing
   private boolean oneByOne; // the client had not authenticated at the last parsing
   private long anonymousRequests;
@@ -421,6 +422,14 @@ public final class RequestQueue {
     behind = false; // later input is read and dropped
     countUnparsed();
     intake.close();
+    Runnable then = whenClosed;
+    whenClosed = () -> {};
+    then.run();
+  }
+
+  /** Runs {@code then} at the next {@link #close}. */
+  public void whenClosed(Runnable then) {
+    whenClosed = then;
   }
 
   public boolean isClosed() {
