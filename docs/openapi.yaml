@@ -55,6 +55,7 @@ paths:
   /kv/{key}:
     parameters:
       - $ref: '#/components/parameters/key'
+      - $ref: '#/components/parameters/keyName'
     get:
       operationId: get
       tags: [keys]
@@ -223,6 +224,7 @@ paths:
   /kv/{key}/incr:
     parameters:
       - $ref: '#/components/parameters/key'
+      - $ref: '#/components/parameters/keyName'
     post:
       operationId: increment
       tags: [keys]
@@ -261,6 +263,7 @@ paths:
   /kv/{key}/append:
     parameters:
       - $ref: '#/components/parameters/key'
+      - $ref: '#/components/parameters/keyName'
     post:
       operationId: append
       tags: [keys]
@@ -302,6 +305,7 @@ paths:
   /kv/{key}/type:
     parameters:
       - $ref: '#/components/parameters/key'
+      - $ref: '#/components/parameters/keyName'
     get:
       operationId: type
       tags: [keys]
@@ -335,6 +339,7 @@ paths:
   /kv/{key}/expire:
     parameters:
       - $ref: '#/components/parameters/key'
+      - $ref: '#/components/parameters/keyName'
     post:
       operationId: expire
       tags: [keys]
@@ -376,6 +381,7 @@ paths:
   /kv/{key}/cas:
     parameters:
       - $ref: '#/components/parameters/key'
+      - $ref: '#/components/parameters/keyName'
     post:
       operationId: compareAndSet
       tags: [keys]
@@ -416,6 +422,7 @@ paths:
   /kv/{key}/members:
     parameters:
       - $ref: '#/components/parameters/key'
+      - $ref: '#/components/parameters/keyName'
     get:
       operationId: members
       tags: [collections]
@@ -490,6 +497,7 @@ paths:
   /kv/{key}/members/{member}:
     parameters:
       - $ref: '#/components/parameters/key'
+      - $ref: '#/components/parameters/keyName'
       - $ref: '#/components/parameters/member'
     get:
       operationId: isMember
@@ -518,6 +526,7 @@ paths:
   /kv/{key}/fields:
     parameters:
       - $ref: '#/components/parameters/key'
+      - $ref: '#/components/parameters/keyName'
     get:
       operationId: fields
       tags: [collections]
@@ -592,6 +601,7 @@ paths:
   /kv/{key}/fields/{field}:
     parameters:
       - $ref: '#/components/parameters/key'
+      - $ref: '#/components/parameters/keyName'
       - $ref: '#/components/parameters/field'
     get:
       operationId: field
@@ -622,6 +632,7 @@ paths:
   /kv/{key}/fields/{field}/incr:
     parameters:
       - $ref: '#/components/parameters/key'
+      - $ref: '#/components/parameters/keyName'
       - $ref: '#/components/parameters/field'
     post:
       operationId: incrementField
@@ -2399,6 +2410,11 @@ components:
       in: path
       required: true
       description: The key, percent-encoded; at least one byte and at most memdi.limits.key
+      schema: {type: string}
+    keyName:
+      name: name
+      in: query
+      description: The key, if the path has `-` in its place. No URL has a path for `.`, `..` or the empty key
       schema: {type: string}
     member:
       name: member

@@ -23,6 +23,11 @@ export const scopeLabel = (scope) => scope.replace(/@(.*)/, '[$1]');
 export function address(path, query = {}) {
   const [keyspace, database] = query.keyspace?.split('@') ?? [];
   const fields = Object.entries({ ...query, keyspace, database }).filter(([, value]) => value !== undefined && value !== '');
+  const [, odd, rest] = path.match(/^kv\/(\.{0,2})(\/.*|$)/) ?? []; // these keys fit into no path
+  if (odd !== undefined) {
+    path = `kv/-${rest}`;
+    fields.push(['name', odd]);
+  }
   const text = fields.map(([name, value]) => `${name}=${value}`).join('&');
   return new URL(text ? `${path}?${text}` : path, root);
 }

@@ -10,7 +10,6 @@ import { bytes } from './units.js';
 export const DOCUMENT = 'ReJSON-RL';
 
 const LONGEST = 4 << 20; // a longer document is not loaded
-const ATTEMPTS = 5; // of a change, while others change the document too
 const APPEND = '[]'; // ends the path of an array that gets a new element
 
 const utf8 = (text) => new TextEncoder().encode(text);
@@ -92,13 +91,13 @@ export async function readDocument(place, rows, first = 0) {
   visit(root);
   const elements = nodes.slice(first, first + rows).map((node) => {
     const path = pathOf(node);
-    const compared = outermostElement(node) ?? node;
+    const around = outermostElement(node); // an index may come to have another element
     return {
       name: encode(path),
       nameBytes: utf8(path),
       value: utf8(text.slice(node.start, node.end)),
       path,
-      expected: { path: pathOf(compared), text: text.slice(compared.start, compared.end) },
+      around: around && { path: pathOf(around), value: utf8(text.slice(around.start, around.end)) },
       caption: search || node === root ? undefined : encode(plainName(node.step) ?? `${node.step}`),
       depth: search ? 0 : node.depth,
       isExpanded: node.children && expanded.has(path),
@@ -108,26 +107,8 @@ export async function readDocument(place, rows, first = 0) {
   return { count: length, elements, next: nodes.length > first + rows ? first + rows : undefined };
 }
 
-/**
- * Runs a command only at a revision at which the node was unchanged: an index may have another
- * element by now. Changes elsewhere in the document only repeat the comparison.
- */
-async function callIfUnchanged(place, { expected: { path, text } }, ...command) {
-  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    const head = await ask(`kv/${place.key}`, { method: 'HEAD', query: { keyspace: place.keyspace } });
-    if ((await call(place, 'JSON.GET', path)) !== `[${text}]`) {
-      throw new Error(`Somebody else has changed ${path}. Nothing is changed: choose the value again.`);
-    }
-    try {
-      return await call({ ...place, ifMatch: head.headers.get('ETag') }, ...command);
-    } catch (problem) {
-      if (problem.status !== 412) {
-        throw problem;
-      }
-    }
-  }
-  throw new Error('Others keep changing this document. Nothing is changed: try again.');
-}
+/** Resolves with the present text of a node, or of the array element around it. */
+export const lookUpValue = async (place, node) => (await call(place, 'JSON.GET', (node.around ?? node).path))?.slice(1, -1) || null;
 
 /** Replaces a node that has a `value`, or adds a member or an element. */
 export async function writeValue(place, node, content) {
@@ -135,10 +116,10 @@ export async function writeValue(place, node, content) {
   const command = path.endsWith(APPEND)
     ? ['JSON.ARRAPPEND', path.slice(0, -APPEND.length), content]
     : ['JSON.SET', path, content, node.value ? 'XX' : 'NX'];
-  const reply = await (node.value ? callIfUnchanged(place, node, ...command) : call(place, ...command));
+  const reply = await call(place, ...command);
   if (![reply].flat().some(Boolean)) {
     throw new Error(`Nothing is saved: ${path} exists already, or its object or array does not.`);
   }
 }
 
-export const removeValue = (place, node) => callIfUnchanged(place, node, 'JSON.DEL', node.path);
+export const removeValue = (place, node) => call(place, 'JSON.DEL', node.path);

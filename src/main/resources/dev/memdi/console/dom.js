@@ -19,6 +19,33 @@ export function element(name, attributes = {}, ...children) {
 
 export const byId = (id) => document.getElementById(id);
 
+/** Focuses the first usable one of these elements, if the focus is lost. */
+export function refocus(...ids) {
+  const isUsable = (one) => one?.offsetParent && !one.disabled;
+  if (!isUsable(document.activeElement)) {
+    ids.map(byId).find(isUsable)?.focus();
+  }
+}
+
+// A double click or a double Enter counts once, whichever button or form its second half hits.
+const DOUBLE = 500; // milliseconds
+let entered = -DOUBLE;
+const repeats = (target) => target.matches('[id$=next], [id$=previous], .branch');
+
+function ignore(event) {
+  event.preventDefault();
+  event.stopPropagation();
+}
+
+addEventListener('click', (event) => event.detail > 1 && event.target.closest('button') && !repeats(event.target) && ignore(event), true);
+addEventListener('keydown', (event) => {
+  const isSecond = event.key === 'Enter' && event.timeStamp - entered < DOUBLE;
+  entered = isSecond || (event.key === 'Enter' && event.target.matches('button, input') && !repeats(event.target)) ? event.timeStamp : -DOUBLE;
+  if (isSecond) {
+    ignore(event);
+  }
+}, true);
+
 /** Sets a text if it is another one, so that a selection survives and nothing is read out again. */
 export function say(target, text) {
   const wanted = String(text);

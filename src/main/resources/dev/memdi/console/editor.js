@@ -1,20 +1,22 @@
 // The form beside the list: one key, with its value and its TTL.
 
 import { address, scopeLabel } from './api.js';
-import { documentTag, drafts as elementDrafts, hideCollection, showCollection } from './collection.js';
+import { documentTag, draftOf, drafts as elementDrafts, hasDraft, hideCollection, keepDraft as keepElementDraft, showCollection } from './collection.js';
+import { Conflict, hideConflict, isSame, showConflict } from './conflict.js';
 import { confirmed } from './dialog.js';
-import { byId, say } from './dom.js';
-import { INPUTS, createCollection } from './elements.js';
+import { byId, refocus, say } from './dom.js';
+import { INPUTS, createCollection, typeLabel } from './elements.js';
 import { showHex } from './hex.js';
 import { encode, label } from './names.js';
 import { showJson } from './pretty.js';
 import { openRenaming } from './rename.js';
 import { mayWrite } from './rights.js';
 import { updateTtl } from './search.js';
-import { FORMS, contentOf, deleteKey, newsOf, readKey, writeKey } from './store.js';
+import { FORMS, contentOf, deleteKey, newsOf, readKey, readType, writeKey } from './store.js';
 import { bytes, remaining } from './units.js';
 
 export const NEW = '+'; // is no name of a key: there, a plus is %2B
+export const NAMELESS = '$'; // stands for the empty name in an address
 
 const form = byId('editor');
 const value = byId('value');
@@ -34,22 +36,26 @@ let newer; // what somebody else has written since
 let begun = 0; // numbers the reads and changes
 let latest = 0; // the last of them that the form has used
 
-const draftOf = ({ keyspace, key }) => `${keyspace}/${key}`;
 const storedTtl = () => (stored.ttlMillis === undefined ? 'never' : 'keep');
 const isTooLong = ({ length, text }) => length !== undefined && text === undefined;
 const typed = () => ({ value: value.value, ttl: ttl.value, type: type.value, first: first.value });
 const isChanged = () =>
-  value.value !== (stored.text ?? '') || ttl.value !== storedTtl() || first.value !== '';
+  value.value !== (stored.text ?? '') || ttl.value !== storedTtl() || first.value !== '' || isNamed();
+const suggestedName = () => label(open.back.split('/').at(-1));
+const isNamed = () => open.key === NEW && byId('name').value !== suggestedName();
+const lifetime = () => ttl.value.trim() || storedTtl();
 
-export async function openEditor({ keyspace, key }, back) {
+export async function openEditor({ keyspace, key: named }, back) {
+  const key = named === NAMELESS ? '' : named || undefined;
   if (open && open.keyspace === keyspace && open.key === key) {
     return;
   }
   keepDraft();
   hideCollection();
   say(byId('news'), news);
+  say(byId('collection-news'), news);
   news = '';
-  open = key ? { keyspace, key, back } : undefined;
+  open = key === undefined ? undefined : { keyspace, key, back };
   form.hidden = !open;
   byId('keys').classList.toggle('editing', Boolean(open));
   if (!open) {
@@ -71,10 +77,11 @@ export async function openEditor({ keyspace, key }, back) {
     showButtons();
   }
   if (isNew) {
-    byId('name').value = draft?.name ?? label(back.split('/').at(-1));
+    byId('name').value = draft?.name ?? suggestedName();
     byId('name').focus();
   } else {
     say(byId('facts'), 'Reading…');
+    byId('key-name').focus();
     await checkKey();
   }
 }
@@ -89,7 +96,8 @@ function keepDraft() {
 
 window.addEventListener('beforeunload', (event) => {
   keepDraft();
-  if (drafts.size) {
+  keepElementDraft();
+  if (drafts.size || elementDrafts.size) {
     event.preventDefault();
   }
 });
@@ -101,16 +109,23 @@ export async function checkKey() {
     return;
   }
   const own = ++begun;
-  const { revision, length, isRenamed } = newer ?? stored;
+  const { revision, length, context } = newer ?? stored;
   try {
-    const known = length === undefined || isRenamed ? undefined : revision; // a save does not tell the facts
+    const known = length === undefined || context ? undefined : revision; // a save tells no facts, a leaderless revision no TTL
     const tag = documentTag(); // so that an unchanged document is not sent again
-    const found = await readKey(asked.keyspace, asked.key, tag ?? known);
+    const found = await readKey(asked.keyspace, asked.key, tag ?? known).catch((problem) => {
+      if (problem.fields?.type !== 'urn:memdi:wrong-type') {
+        throw problem;
+      }
+      return isChanged() ? readType(asked) : { type: 'collection' };
+    });
     if (asked !== open || own < latest) {
       return;
     }
     latest = own;
-    if (tag && !found) {
+    const isCollection = found ? found.type && found.type !== 'string' : tag;
+    if ((isCollection || hasDraft(asked)) && !isChanged()) { // typed text keeps its form or card
+      form.hidden = true;
       await showCollection(asked);
       return;
     }
@@ -122,14 +137,7 @@ export async function checkKey() {
       showFacts(newer ?? stored);
     }
   } catch (problem) {
-    if (asked !== open || own < latest) {
-      return;
-    }
-    if (problem.fields?.type === 'urn:memdi:wrong-type') {
-      latest = own;
-      form.hidden = true;
-      await showCollection(asked);
-    } else {
+    if (asked === open && own >= latest) {
       say(byId(form.hidden ? 'collection-facts' : 'facts'), `The key can't be read: ${problem.message}`);
     }
   }
@@ -137,38 +145,47 @@ export async function checkKey() {
 
 function take(found) {
   updateTtl(open.key, found.ttlMillis);
-  // Revisions of two names can't be compared, so the content tells whether somebody has changed a renamed key.
-  const isUntouched = stored.isRenamed
-    ? found.form && found.form === stored.form && found.text === stored.text && (found.ttlMillis === undefined) === (stored.ttlMillis === undefined)
-    : found.revision === stored.revision;
-  if (isChanged() && !newer && isUntouched) {
-    stored = { ...stored, revision: found.revision, length: found.length, ttlMillis: found.ttlMillis, isRenamed: false };
-    showFacts(found);
-    return;
-  }
-  const isSame = found.text === value.value && found.form === stored.form;
-  if (!isChanged() || (isSame && ttl.value === storedTtl())) {
+  const isMine = found.text === value.value && found.form === stored.form && ttl.value === storedTtl();
+  if (!isChanged() || isMine) {
     show(found);
-    return;
+  } else if (!newer && isSame(stored, found, lifetime() !== 'keep')) {
+    stored = { ...found, text: stored.text, form: stored.form };
+    showFacts(found);
+  } else {
+    newer = found;
+    const text = isTooLong(found) ? FORMS.long : found.text;
+    showConflict({ before: byId('value-label'), what: 'this key', seen: stored, now: found, text, take: takeTheirs, keep: keepMine });
+    showFacts(found);
+    showButtons();
   }
-  newer = found;
-  say(
-    byId('conflict-text'),
-    found.revision
-      ? 'Somebody else has changed this key. Yours is not saved. The key now has this value:'
-      : 'Somebody else has deleted this key. Yours is not saved.',
-  );
-  say(byId('newer'), found.revision ? (found.text ?? FORMS.long).slice(0, 5000) : '');
-  byId('newer').hidden = !found.revision;
-  byId('conflict').hidden = false;
-  showFacts(found);
+}
+
+function takeTheirs() {
+  show(newer);
+  refocus('value', 'ttl');
+  checkKey();
+}
+
+/** Their TTL stays, unless the user has typed one. */
+function keepMine() {
+  const typedTtl = lifetime() !== storedTtl() && ttl.value;
+  if (isTooLong(stored) && newer.revision) { // the form has no value that could replace theirs
+    show(newer);
+  } else {
+    stored = { ...newer, text: newer.text ?? stored.text ?? '', form: stored.form };
+  }
+  ttl.value = typedTtl || storedTtl();
+  newer = undefined;
+  hideConflict();
   showButtons();
+  byId('save').disabled = false;
+  refocus('save');
 }
 
 function show(found) {
   stored = found;
   newer = undefined;
-  byId('conflict').hidden = true;
+  hideConflict();
   if (value.value !== (found.text ?? '')) {
     value.value = found.text ?? '';
   }
@@ -179,9 +196,9 @@ function show(found) {
   showButtons();
 }
 
-function showFacts({ revision, length, ttlMillis, values = 1 }) {
+function showFacts({ type: held = 'string', revision, length, ttlMillis, values = 1 }) {
   if (revision && length === undefined) {
-    say(byId('facts'), 'Reading…');
+    say(byId('facts'), held === 'string' ? 'Reading…' : typeLabel(held));
     return;
   }
   const facts = revision
@@ -198,7 +215,7 @@ function showFacts({ revision, length, ttlMillis, values = 1 }) {
 function showButtons() {
   const { keyspace, key, isChanging = false } = open;
   const mine = key === NEW ? mayWrite(keyspace) : mayWrite(keyspace, key);
-  byId('save').hidden = !mine || isTooLong(stored);
+  byId('save').hidden = !mine;
   value.readOnly = ttl.readOnly = byId('name').readOnly = byId('save').hidden || isChanging;
   byId('save').disabled = isChanging || Boolean(newer) || (key !== NEW && !isChanged());
   byId('delete').hidden = byId('rename').hidden = !mine || !stored.revision;
@@ -215,7 +232,6 @@ function showType() {
   say(byId('first-label'), word ? `First ${word}` : '');
   value.placeholder = inputs?.value ?? '';
   value.hidden = Boolean(inputs && !inputs.value) || isTooLong(stored);
-  byId('ttl-field').hidden = Boolean(inputs); // the card of a collection has its own
 }
 
 form.addEventListener('input', () => {
@@ -223,46 +239,41 @@ form.addEventListener('input', () => {
   showButtons();
 });
 type.addEventListener('change', showType);
-byId('take-newer').addEventListener('click', () => show(newer));
-byId('keep-mine').addEventListener('click', () => {
-  const { text } = stored;
-  stored = { ...newer, text: newer.text ?? text ?? '', form: stored.form };
-  newer = undefined;
-  byId('conflict').hidden = true;
-  showButtons();
-  byId('save').disabled = false;
-});
 
-form.addEventListener('submit', (event) => {
+form.addEventListener('submit', async (event) => {
   event.preventDefault();
-  const conflict = open.key === NEW ? 'There is a key of this name already.' : '';
+  const asked = open;
+  const isNew = asked.key === NEW;
+  const question = { title: 'New key', text: 'The name is empty. Create a key with an empty name?', action: 'Create' };
+  if (isNew && !byId('name').value && !((await confirmed(question)) && asked === open)) {
+    return;
+  }
+  const conflict = isNew ? 'There is a key of this name already.' : '';
   change({ beginning: 'Saving…', success: 'Saved.', conflict }, async ({ keyspace, key, back }) => {
-    const name = key === NEW ? encode(byId('name').value) : key;
+    const place = { keyspace, key: isNew ? encode(byId('name').value) : key };
+    const lives = lifetime();
     if (type.value !== 'string') {
-      await createCollection({ keyspace, key: name }, type.value, first.value, value.value);
+      const trouble = await createCollection(place, type.value, first.value, value.value, lives);
       byId('collection').dispatchEvent(new Event('keychange')); // a watch does not report it
-      return () => leaveFor(`${back}/${name}`);
+      return () => leaveFor(`${back}/${place.key || NAMELESS}`, trouble || '');
     }
-    const lives = ttl.value.trim();
-    const sent = { text: value.value, form: stored.form ?? 'text' };
-    const revision = await writeKey(keyspace, name, {
-      ...sent,
-      revision: stored.revision,
-      ttl: lives === 'never' ? undefined : encode(lives),
-    });
-    if (key === NEW) {
-      return () => leaveFor(`${back}/${name}`, 'Saved.');
+    const sent = isTooLong(stored) ? {} : { text: value.value, form: stored.form ?? 'text' };
+    const revision = await writeKey(place, stored, { ...sent, ttl: lives });
+    if (isNew) {
+      return () => leaveFor(`${back}/${place.key || NAMELESS}`, 'Saved.');
     }
     return () => {
-      stored = { ...sent, revision, ttlMillis: lives === 'never' ? undefined : Infinity };
-      ttl.value = storedTtl(); // the next read tells how long the key lives
+      const ttlMillis = lives === 'never' ? undefined : Infinity; // the next read tells how long the key lives
+      const saved = revision ? { ...sent, revision, type: 'string', content: sent.form + sent.text, context: stored.context } : stored;
+      stored = { ...saved, ttlMillis, deadline: ttlMillis };
+      ttl.value = storedTtl();
     };
   });
 });
 
 byId('delete').addEventListener('click', async () => {
   const asked = open;
-  const { revision } = stored; // the form continues behind the dialog
+  const seen = stored; // the form continues behind the dialog
   const text = `Delete the key ${label(asked.key)} in ${scopeLabel(asked.keyspace)}? This can't be undone.`;
   if (!(await confirmed({ title: 'Delete', text, action: 'Delete' }))) {
     return;
@@ -272,8 +283,8 @@ byId('delete').addEventListener('click', async () => {
     return;
   }
   const conflict = 'Somebody else has changed this key. It is not deleted.';
-  change({ beginning: 'Deleting…', success: '', conflict }, async ({ keyspace, key, back }) => {
-    await deleteKey(keyspace, key, revision);
+  change({ beginning: 'Deleting…', success: '', conflict }, async ({ back }) => {
+    await deleteKey(asked, seen);
     byId('keys').dispatchEvent(new CustomEvent('keygone', { detail: asked }));
     return () => leaveFor(back);
   });
@@ -292,12 +303,13 @@ async function follow(from, key) {
   }
   for (const all of [drafts, elementDrafts].filter((each) => each.has(draftOf(from)))) {
     const draft = all.get(draftOf(from));
-    all.set(draftOf(to), { ...draft, stored: { ...draft.stored, isRenamed: true } }).delete(draftOf(from));
+    const renamed = { ...draft.stored, revision: 'renamed', length: undefined }; // revisions of two names can't be compared
+    all.set(draftOf(to), { ...draft, stored: renamed }).delete(draftOf(from));
   }
   byId('keys').dispatchEvent(new Event('keyrenamed'));
   if (isOpen && !byId('keys').hidden) {
-    location.replace(`${back}/${key}`);
-    await openEditor(to, back);
+    location.replace(`${back}/${key || NAMELESS}`);
+    await openEditor({ ...to, key: key || NAMELESS }, back);
     if (open?.key === key) {
       say(byId(form.hidden ? 'collection-news' : 'news'), 'Renamed.');
       byId(form.hidden ? 'collection-rename' : 'rename').focus();
@@ -308,6 +320,7 @@ async function follow(from, key) {
 /** Goes to another place, and keeps no draft. */
 function leaveFor(place, message = '') {
   news = message;
+  byId('name').value = suggestedName();
   stored = { text: value.value };
   first.value = '';
   ttl.value = storedTtl();
@@ -333,7 +346,7 @@ async function change({ beginning, success, conflict }, action) {
   try {
     update = await action(asked);
   } catch (problem) {
-    outcome = problem.status === 412 ? conflict : newsOf(problem);
+    outcome = problem instanceof Conflict ? conflict : newsOf(problem);
   }
   asked.isChanging = false;
   const draft = drafts.get(draftOf(asked));
@@ -341,6 +354,7 @@ async function change({ beginning, success, conflict }, action) {
     update?.();
     say(byId('news'), outcome);
     showButtons();
+    refocus('key-name');
     await checkKey();
   } else if (update && draft?.value === sent.value && draft.ttl === sent.ttl) {
     drafts.delete(draftOf(asked));

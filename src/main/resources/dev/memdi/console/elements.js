@@ -1,16 +1,27 @@
 // Reads and changes the elements of collections: hashes and sets here, the others in their modules.
 
-import { Problem, ask, json } from './api.js';
+import { ask, json } from './api.js';
 import { BLOOM, addItem, readFilter } from './bloom.js';
-import { DOCUMENT, readDocument, removeValue, writeValue } from './document.js';
+import { deadlineOf, writeIfUnchanged } from './conflict.js';
+import { DOCUMENT, lookUpValue, readDocument, removeValue, writeValue } from './document.js';
 import { base64Of, bytesOf, nameOf } from './names.js';
 import * as ordered from './ordered.js';
+import { expire, readType } from './store.js';
 import { parseDuration, remaining } from './units.js';
 
-const { call } = ordered;
+const { bytesIn, call } = ordered;
+const byName = (command) => (place, { nameBytes }) => call(place, command, nameBytes);
 const READERS = { ...ordered.READERS, [DOCUMENT]: readDocument, [BLOOM]: readFilter };
-const WRITERS = { ...ordered.WRITERS, [DOCUMENT]: writeValue, [BLOOM]: addItem };
-const REMOVERS = { ...ordered.REMOVERS, [DOCUMENT]: removeValue };
+const WRITERS = { ...ordered.WRITERS, hash: writeField, set: byName('SADD'), [DOCUMENT]: writeValue, [BLOOM]: addItem };
+const REMOVERS = { ...ordered.REMOVERS, hash: byName('HDEL'), set: byName('SREM'), [DOCUMENT]: removeValue };
+
+/** Each resolves with the present value of an element. In the other types, elements never change. */
+const LOOKUPS = {
+  hash: byName('HGET'),
+  zset: byName('ZSCORE'),
+  list: async (place, { name, nameBytes }) => (nameBytes ? null : (await call(place, 'LRANGE', name, name))[0]),
+  [DOCUMENT]: (place, node) => (node.path ? lookUpValue(place, node) : null),
+};
 
 /** The names of the types that Redis has in modules. The page lists the other types itself. */
 export const LABELS = { [DOCUMENT]: 'JSON', [BLOOM]: 'Bloom filter' };
@@ -47,21 +58,13 @@ const elementOf = (nameBytes, value) => ({
 
 export const namedElement = (text) => elementOf(utf8(text));
 
-/** Resolves with `{type, ttlMillis}`, without a type if there is no such key. */
-const readType = ({ keyspace, key }) =>
-  json(`kv/${key}/type`, { query: { keyspace } }).catch((problem) => {
-    if (problem.fields.type !== 'urn:memdi:not-found') {
-      throw problem;
-    }
-    return {};
-  });
-
-/** Resolves with `{type, ttlMillis, count, elements, next}`; undefined if the key has no elements. */
+/** Resolves with the key's state and `{count, elements, next}`; undefined if it has no elements. */
 export async function readElements(place, after, rows = ROWS) {
   const { keyspace } = place;
-  const { type, ttlMillis } = await readType(place);
+  const state = await readType(place);
+  const { type } = state;
   if (READERS[type]) {
-    return { type, ttlMillis, ...(await READERS[type](place, rows, after)) };
+    return { ...state, ...(await READERS[type](place, rows, after)) };
   }
   if (!ROUTES[type]) {
     return undefined;
@@ -79,7 +82,7 @@ export async function readElements(place, after, rows = ROWS) {
     ...members(page.members, utf8),
     ...members(page.membersBase64, bytesOf),
   ].sort((one, other) => compare(one.nameBytes, other.nameBytes));
-  return { type, ttlMillis, count, elements, next: page.next };
+  return { ...state, count, elements, next: page.next };
 }
 
 /**
@@ -89,10 +92,11 @@ export async function readElements(place, after, rows = ROWS) {
 export async function readFieldTtls(place, fields) {
   try {
     const ttls = fields.length ? await call(place, 'HPTTL', 'FIELDS', fields.length, ...fields.map(({ nameBytes }) => nameBytes)) : [];
-    ttls.forEach((millis, i) => millis >= 0 && Object.assign(fields[i], { expires: true, note: `expires in ${remaining(millis)}` }));
+    ttls.forEach((millis, i) => millis >= 0 && Object.assign(fields[i], { deadline: deadlineOf(millis), note: `expires in ${remaining(millis)}` }));
     return true;
   } catch (problem) {
     if ([400, 403, 409, 422].includes(problem.status)) {
+      place.hidesTtls = problem.status === 403;
       return false;
     }
     throw problem;
@@ -104,70 +108,60 @@ function compare(one, other) {
   return at < 0 ? one.length - other.length : one[at] - (other[at] ?? -1);
 }
 
-const change = (place, type, body) =>
-  ask(route(place, type), {
-    method: 'POST',
-    query: { keyspace: place.keyspace },
-    body: JSON.stringify(body),
-  });
+/** The state of an element as the page has read it; a new one has no value. */
+export function stateOf(type, { around, value, deadline }) {
+  const compared = LOOKUPS[type] && (around?.value ?? value);
+  return { type, content: compared && base64Of(compared), deadline };
+}
+
+/** Resolves with the present state of an element, and the `value` that stands behind it. */
+async function lookUp(place, type, one) {
+  const key = await readType(place); // first, so that its revision covers the other reads
+  const reply = (key.type === type ? await LOOKUPS[type]?.(place, one) : null) ?? null;
+  const now = { nameBytes: one.nameBytes, value: reply === null ? undefined : bytesIn(reply) };
+  if (now.value && type === 'hash' && place.hasFieldTtls) {
+    await readFieldTtls(place, [now]);
+  }
+  return { ...stateOf(key.type, now), revision: key.revision, value: now.value };
+}
+
+/** A path through an array is never used unchecked: it may lead into another element by then. */
+const change = (place, type, one, seen, write, setsTtl) =>
+  writeIfUnchanged({ seen, setsTtl, isStrict: one.around, read: () => lookUp(place, type, one), write: (headers) => write({ ...place, headers }) });
 
 /** Adds an element, or changes one that has a `value`. `content` is the new value, `ttl` that of a field. */
-export function writeElement(place, type, one, content, ttl = 'never') {
-  if (type === 'set') {
-    return change(place, type, { addBase64: [base64Of(one.nameBytes)] });
-  }
-  return (WRITERS[type] ?? writeField)(place, one, content, ttl);
-}
+export const writeElement = (place, type, one, seen, content, ttl) =>
+  change(place, type, one, seen, (checked) => WRITERS[type](checked, one, content, ttl), ttl !== 'keep');
 
 export const removeElement = (place, type, one) =>
-  REMOVERS[type]?.(place, one) ?? change(place, type, { removeBase64: [base64Of(one.nameBytes)] });
+  change(place, type, one, stateOf(type, one), (checked) => REMOVERS[type](checked, one));
 
-/**
- * Fails with 412 unless the field still has `field.value`, which is undefined for a new one. Fields
- * have no revisions, so this may miss a change at the same moment.
- */
-async function writeField(place, field, value, ttl) {
-  if (!/^\.{0,2}$/.test(field.name)) { // these names fit into no address
-    const now = await readField(place, field.name);
-    if (now && field.value ? compare(now, field.value) !== 0 : now !== field.value) {
-      throw new Problem(412, { now });
-    }
+function writeField(place, { nameBytes }, value, ttl = 'never') {
+  if (ttl === 'never') {
+    return call(place, 'HSET', nameBytes, value);
   }
-  if (ttl === 'never') { // as HSET does, this removes the field's TTL
-    await change(place, 'hash', { setBase64: { [base64Of(field.nameBytes)]: base64Of(value) } });
-  } else {
-    const expiry = ttl === 'keep' ? ['KEEPTTL'] : ['PX', parseDuration(ttl)];
-    await call(place, 'HSETEX', ...expiry, 'FIELDS', 1, field.nameBytes, value);
-  }
+  return call(place, 'HSETEX', ...(ttl === 'keep' ? ['KEEPTTL'] : ['PX', parseDuration(ttl)]), 'FIELDS', 1, nameBytes, value);
 }
 
-async function readField(place, name) {
-  try {
-    const query = { keyspace: place.keyspace };
-    const response = await ask(`${route(place, 'hash')}/${name}`, { query });
-    return new Uint8Array(await response.arrayBuffer());
-  } catch (problem) {
-    if (problem.fields?.type === 'urn:memdi:not-found') {
-      return undefined;
-    }
-    throw problem;
-  }
-}
-
-/** Creates a collection with one element. Fails with 412 if it finds a key of this name. */
-export async function createCollection(place, type, typed, value) {
+/** Creates a collection with one element. Resolves with a message if it did not get its TTL. */
+export async function createCollection(place, type, typed, value, ttl) {
   const name = INPUTS[type].first ?? typed;
   if (!name && INPUTS[type].name) {
     throw new Error(`Type the first ${INPUTS[type].name.toLowerCase()}: a new ${typeLabel(type)} can't be empty.`);
   }
-  if ((await readType(place)).type) {
-    throw new Problem(412, {});
-  }
-  await writeElement(place, type, namedElement(name), utf8(value));
+  const expires = ttl !== 'never' && ttl !== 'keep' && parseDuration(ttl);
+  await writeElement(place, type, namedElement(name), {}, utf8(value));
+  return expires && expire(place, ttl).catch(({ message }) => `The key is created, but its TTL is not set: ${message}`);
 }
 
-export const expire = ({ keyspace, key }, ttl) =>
-  ask(`kv/${key}/expire`, { method: 'POST', query: { keyspace, ttl } });
+/** Sets the TTL of the key, unless it has another one than in the state `seen`. */
+export function expireAll(place, seen, ttl) {
+  const read = async () => ({ ...(await readType(place)), content: seen.content });
+  return writeIfUnchanged({ seen, setsTtl: true, read, write: (headers) => expire({ ...place, headers }, ttl) });
+}
+
+export const deleteIfUnchanged = (place, seen) =>
+  writeIfUnchanged({ seen, read: () => readType(place), write: (headers) => (headers ? call({ ...place, headers }, 'DEL') : deleteAll(place)) });
 
 export async function deleteAll({ keyspace, key }) {
   const remove = (headers) => ask(`kv/${key}`, { method: 'DELETE', query: { keyspace }, headers });

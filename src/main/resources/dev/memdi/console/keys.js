@@ -4,7 +4,7 @@ import { address, json, scopeLabel } from './api.js';
 import { openBulkDeletion } from './bulk.js';
 import { byId, element, list, say } from './dom.js';
 import { countDatabases, showDatabases } from './databases.js';
-import { checkKey, openEditor } from './editor.js';
+import { NAMELESS, checkKey, openEditor } from './editor.js';
 import { typeLabel } from './elements.js';
 import { readPage } from './folders.js';
 import { SEPARATOR, bytesOf, encode, isText, label } from './names.js';
@@ -29,8 +29,8 @@ let timer;
 let routine;
 let looks = 0;
 
-export const linkTo = (keyspace, folder = '', key = '') =>
-  `#keys/${keyspace}/${folder}${key ? `/${key}` : ''}`;
+export const linkTo = (keyspace, folder = '', key) =>
+  `#keys/${keyspace}/${folder}${key === undefined ? '' : `/${key || NAMELESS}`}`;
 
 const isSearch = (folder = shown.folder) => folder.startsWith(PATTERN);
 
@@ -270,7 +270,7 @@ const fillRows = list(byId('rows'), ({ name, folder, scope }) => {
   const size = element('td', { class: 'number size' });
   const ttl = element('td', { class: 'number' });
   return {
-    root: element('tr', { 'data-key': folder ? '' : name, 'data-scope': scope }, element('th', {}, link), value, size, ttl),
+    root: element('tr', { 'data-key': !folder && name, 'data-scope': scope }, element('th', {}, link), value, size, ttl),
     update({ entry }) {
       const start = shown.folder.lastIndexOf(SEPARATOR) + SEPARATOR.length;
       const own = shown.folder.includes(SEPARATOR) && !isSearch() ? name.slice(start) : name;
@@ -301,7 +301,7 @@ const fillRows = list(byId('rows'), ({ name, folder, scope }) => {
 /** Marks the key that is open beside the list. */
 function showMarked() {
   for (const row of byId('rows').children) {
-    const isOpen = Boolean(shown.key) && row.dataset.key === shown.key && (row.dataset.scope ?? shown.keyspace) === shown.keyspace;
+    const isOpen = Boolean(shown.key) && row.dataset.key === shown.key.replace(NAMELESS, '') && (row.dataset.scope ?? shown.keyspace) === shown.keyspace;
     row.firstChild.firstChild.setAttribute('aria-current', isOpen);
   }
 }

@@ -1,12 +1,12 @@
 // Reads and changes lists, sorted sets and streams with Redis commands. The name of an element is its
 // index, its member or its ID. Its value is the value, the score, or a text with all fields.
 
-import { json } from './api.js';
+import { Problem, json } from './api.js';
 import { base64Of, bytesOf, label, nameOf } from './names.js';
 import { counted, time } from './units.js';
 
 const utf8 = (text) => new TextEncoder().encode(text);
-const bytesIn = (reply) => (typeof reply === 'string' ? utf8(reply) : bytesOf(reply.valueBase64));
+export const bytesIn = (reply) => (typeof reply === 'string' ? utf8(reply) : bytesOf(reply.valueBase64));
 const nameIn = (reply) => nameOf({ keyBase64: base64Of(bytesIn(reply)) });
 const wordOf = (word) => (word instanceof Uint8Array ? { valueBase64: base64Of(word) } : String(word));
 
@@ -15,12 +15,11 @@ export const keyOf = ({ key }) =>
   Uint8Array.from(key.match(/%[0-9a-f]{2}|[^]/gi) ?? [], (part) =>
     part.length > 1 ? parseInt(part.slice(1), 16) : part.charCodeAt(0));
 
-/** Runs a command on the key; `name` may have a subcommand. `place.ifMatch` is a required ETag. */
+/** Runs a command on the key; `name` may have a subcommand. `place.headers` may have a condition. */
 export async function call(place, name, ...rest) {
   const words = [...name.split(' '), keyOf(place), ...rest].map(wordOf);
   const query = { keyspace: place.keyspace };
-  const headers = place.ifMatch ? { 'If-Match': place.ifMatch } : {};
-  return (await json('command', { method: 'POST', query, headers, body: JSON.stringify({ words }) })).reply;
+  return (await json('command', { method: 'POST', query, headers: place.headers, body: JSON.stringify({ words }) })).reply;
 }
 
 /**
@@ -79,23 +78,14 @@ function groupOf(pairs) {
 /** An index may have another element by now, so the node compares it first. */
 async function changeAt(place, { name, value }, ...replacement) {
   if (!(await call(place, replacement.length ? 'LCAS' : 'LDELIFEQ', name, value, ...replacement))) {
-    throw new Error(`Somebody else has changed the list at index ${name}. Nothing is changed: choose the element again.`);
+    throw new Problem(412);
   }
 }
 
 /** Each adds an element with this `content`, or changes one that has a `value`. */
 export const WRITERS = {
   list: (place, one, content) => (one.value ? changeAt(place, one, content) : call(place, 'RPUSH', content)),
-
-  async zset(place, { nameBytes, value }, content) {
-    const score = new TextDecoder().decode(content).trim();
-    if (value) {
-      await call(place, 'ZADD', score, nameBytes);
-    } else if (!(await call(place, 'ZADD', 'NX', score, nameBytes))) {
-      throw new Error('There is a member of this name already. Edit it to change its score.');
-    }
-  },
-
+  zset: (place, { nameBytes }, content) => call(place, 'ZADD', new TextDecoder().decode(content).trim(), nameBytes),
   stream: (place, { nameBytes }, content) => call(place, 'XADD', '*', nameBytes, content),
 };
 

@@ -32,9 +32,6 @@ export function openRenaming(place, follow) {
 async function rename({ place, isEscaped }) {
   const bytes = keyOf({ key: (isEscaped ? unescaped : encode)(name.value) });
   const key = nameOfBytes(bytes);
-  if (key === '.' || key === '..') {
-    throw new Error("Browsers can't open a key of this name.");
-  }
   if (!(await call(place, 'RENAMENX', bytes))) {
     throw new Error('There is a key of this name already. Nothing is changed.');
   }

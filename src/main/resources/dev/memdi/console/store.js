@@ -1,10 +1,12 @@
-// Reads and writes single keys. Each write names the revision that it replaces, so that nobody
-// overwrites what somebody else has written meanwhile.
+// Reads and writes strings, and what all types share: a key's type and its TTL.
 
 import { Problem, ask } from './api.js';
+import { deadlineOf, isTag, writeIfUnchanged } from './conflict.js';
 import { say } from './dom.js';
 import { hexOf, parseHex } from './hex.js';
 import { bytesOf, hasControls } from './names.js';
+import { call } from './ordered.js';
+import { parseDuration } from './units.js';
 
 const LONGEST = 1 << 20; // a longer value is not put into a text field
 const PREVIEW = 300; // characters in a row of a list
@@ -16,12 +18,10 @@ export const FORMS = {
 
 const path = (name) => `kv/${name}`;
 
-const isTag = (revision) => revision.startsWith('"');
-
 const contextOf = ({ headers }) => headers.get('Memdi-Context') ?? undefined;
 
 /**
- * Resolves with `{revision, ttlMillis, length, text, form}`, without a revision if there is no such
+ * Resolves with a state and `{ttlMillis, length, text, form}`, without a revision if there is no such
  * key, and with undefined if it still has the revision `known`. A value that is too long has no
  * text. Without leaders, there is a `context` for writes, and there may be several `values`: the
  * last one is the text.
@@ -39,8 +39,7 @@ export async function readKey(keyspace, name, known) {
       return { context: contextOf(problem) };
     }
     if (problem.status === 300) {
-      const found = lastOf(problem.fields);
-      return found.revision === known ? undefined : found;
+      return lastOf(problem.fields);
     }
     throw problem;
   }
@@ -51,8 +50,7 @@ export async function readKey(keyspace, name, known) {
   const ttl = response.headers.get('Memdi-Ttl-Millis');
   const length = Number(response.headers.get('Content-Length'));
   const found = {
-    revision: response.headers.get('ETag'),
-    ttlMillis: ttl === null ? undefined : Number(ttl),
+    ...stateOf('string', response.headers.get('ETag'), ttl === null ? undefined : Number(ttl)),
     length,
     context: contextOf(response),
   };
@@ -60,50 +58,59 @@ export async function readKey(keyspace, name, known) {
     await response.body.cancel();
     return found;
   }
-  return { ...found, ...textOf(new Uint8Array(await response.arrayBuffer())) };
+  const { text, form } = textOf(new Uint8Array(await response.arrayBuffer()));
+  return { ...found, text, form, content: form + text };
+}
+
+const stateOf = (type, revision, ttlMillis) => ({ type, revision, content: revision, ttlMillis, deadline: deadlineOf(ttlMillis) });
+
+/** Resolves with the state of a key of any type, and its `ttlMillis`. */
+export async function readType({ keyspace, key }) {
+  try {
+    const response = await ask(`${path(key)}/type`, { query: { keyspace } });
+    const { type, ttlMillis } = await response.json();
+    return stateOf(type, `"${response.headers.get('Memdi-Revision')}"`, ttlMillis);
+  } catch (problem) {
+    if (problem.fields?.type !== 'urn:memdi:not-found') {
+      throw problem;
+    }
+    return {};
+  }
 }
 
 function lastOf({ versions, context }) {
   const [{ value, valueBase64 }] = versions;
   const bytes = value === undefined ? bytesOf(valueBase64) : new TextEncoder().encode(value);
   const revision = versions.map((version) => version.revisionText ?? version.revision).join(', ');
-  return { revision, length: bytes.length, context, values: versions.length, ...textOf(bytes) };
+  return { ...stateOf('string', revision), length: bytes.length, context, values: versions.length, ...textOf(bytes) };
 }
 
-/** Resolves with the new revision. Without a `revision`, the key must not exist. */
-export async function writeKey(keyspace, name, { revision, text, form, ttl }) {
-  const response = await change(keyspace, name, revision, {
-    method: 'PUT',
-    query: { keyspace, ttl },
-    body: contentOf(text, form),
-  });
-  return response.headers.get('ETag');
+/** Runs `write` unless the string has changed since the user has `seen` it. */
+function change(place, seen, write, setsTtl) {
+  const read = () =>
+    readKey(place.keyspace, place.key).catch((problem) =>
+      problem.fields?.type === 'urn:memdi:wrong-type' ? readType(place) : Promise.reject(problem));
+  const known = !seen.context && (!seen.revision || isTag(seen.revision)) && seen;
+  return writeIfUnchanged({ seen, known, read, write, setsTtl, isStrict: true });
 }
 
-export const deleteKey = (keyspace, name, revision) =>
-  change(keyspace, name, revision, { method: 'DELETE', query: { keyspace } });
+/** Resolves with the new revision. Without a `text`, only the TTL changes. */
+export async function writeKey(place, seen, { text, form, ttl }) {
+  const query = { keyspace: place.keyspace, ttl: encodeURIComponent(ttl) };
+  const put = (headers) => ask(path(place.key), { method: 'PUT', query, headers, body: contentOf(text, form) });
+  const response = await change(place, seen, text === undefined ? (headers) => expire({ ...place, headers }, ttl) : put, ttl !== 'keep');
+  return response?.headers.get('ETag');
+}
 
-/**
- * Where there are no leaders, nobody checks a revision. So this page looks whether the key has
- * changed, and may miss what happens at the same moment.
- */
-async function change(keyspace, name, revision, request) {
-  if (!revision || isTag(revision)) {
-    const headers = revision ? { 'If-Match': revision } : { 'If-None-Match': '*' };
-    try {
-      return await ask(path(name), { ...request, headers });
-    } catch (problem) {
-      if (problem.fields.type !== 'urn:memdi:needs-leader') {
-        throw problem;
-      }
-    }
+export const deleteKey = (place, seen) =>
+  change(place, seen, (headers) => ask(path(place.key), { method: 'DELETE', query: { keyspace: place.keyspace }, headers }));
+
+/** `ttl` is a duration, `never` or `keep`. */
+export async function expire(place, ttl) {
+  if (ttl !== 'keep') {
+    const millis = ttl !== 'never' && parseDuration(ttl);
+    await call(place, ...(!millis ? ['PERSIST'] : millis % 1000 ? ['PEXPIRE', millis] : ['EXPIRE', millis / 1000]));
   }
-  const found = await readKey(keyspace, name);
-  if (found.revision !== revision) {
-    throw new Problem(412, { detail: 'somebody else has changed this key' });
-  }
-  const headers = found.context ? { 'Memdi-Context': found.context } : {};
-  return ask(path(name), { ...request, headers });
 }
 
 /** Says why a change has failed, and whether it may have been done all the same. */

@@ -42,13 +42,16 @@ export function remaining(number) {
 /** The browser's local time, as in 2026-12-27 14:05:09. */
 export const time = (at) => new Date(at).toLocaleString('sv');
 
-/** The milliseconds of a duration such as 2h. */
+const UNITS = { 'd|days?': 86_400_000, 'h|hrs?|hours?': 3_600_000, 'm|mins?|minutes?': 60_000, 's|secs?|seconds?': 1000, 'ms|millis?|milliseconds?': 1 };
+const DURATION = new RegExp(`^${Object.keys(UNITS).map((unit) => `(?:((?:\\d{1,3}(?:,\\d{3})+|\\d+)(?:\\.\\d+)?) ?(?:${unit}) ?)?`).join('')}$`);
+
+/** The milliseconds of a duration as the node reads it, such as 1h30m. */
 export function parseDuration(text) {
-  const [, number, unit] = text.match(/^(\d+) *(ms|[smhd])$/) ?? [];
-  if (!(number > 0)) {
-    throw new Error(`'${text}' is not a duration. Type one such as 30s, 10m, 2h or 7d, or never.`);
+  const sum = DURATION.exec(text)?.slice(1).reduce((all, number = '', i) => all + number.replaceAll(',', '') * Object.values(UNITS)[i], 0);
+  if (!(sum > 0)) {
+    throw new Error(`'${text}' is not a duration. Type one such as 30s, 10m, 1h30m or 7d, or never.`);
   }
-  return number * { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 }[unit];
+  return Math.ceil(sum);
 }
 
 export const counted = (number, what) => `${whole(number)} ${what}${number === 1 ? '' : 's'}`;

@@ -23,6 +23,7 @@ import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.support.ui.WebDriverWait;
 
 /** A Chromium without a window, which reaches this machine only. */
@@ -131,6 +132,17 @@ final class Browser implements AutoCloseable {
   /** Waits until the first element that matches can be clicked, and clicks it. */
   void click(String selector) {
     act(selector, element -> element.isDisplayed() && element.isEnabled(), WebElement::click);
+  }
+
+  /** Clicks twice at one point. The page has time to answer the first click, and may move. */
+  void doubleClick(String selector) {
+    act(
+        selector,
+        element -> element.isDisplayed() && element.isEnabled(),
+        element -> {
+          run("arguments[0].scrollIntoView({ block: 'nearest' })", element);
+          new Actions(driver).click(element).pause(Duration.ofMillis(200)).click().perform();
+        });
   }
 
   /** Replaces what is in a text field. */

@@ -584,8 +584,9 @@ class ConsoleKeysTest {
     browser.type("#element-value", "mine");
     hashes.set("profile:1", "name", "theirs");
     browser.click("#element-save");
-    browser.text("#collection-news", text -> text.startsWith("Somebody else"));
+    browser.text("#newer", "theirs"::equals);
     assertThat(hashes.get("profile:1", "name")).contains("theirs");
+    browser.click("#keep-mine");
     browser.click("#element-save");
     browser.text("[data-element=name] .preview", "mine"::equals);
     assertThat(hashes.get("profile:1", "name")).contains("mine");
@@ -648,7 +649,7 @@ class ConsoleKeysTest {
     browser.type("#element-value", "mine");
     lists.addFirst(key, Bytes.utf8("new")).toCompletableFuture().join();
     browser.click("#element-save");
-    browser.text("#collection-news", text -> text.startsWith("Somebody else"));
+    browser.text("#conflict-text", text -> text.startsWith("Somebody else"));
     browser.text("#collection-facts", text -> text.contains("5 elements"));
     browser.click("#element-cancel");
 
@@ -686,7 +687,7 @@ class ConsoleKeysTest {
     browser.type("#element-name", "ann");
     browser.type("#element-value", "999");
     browser.click("#element-save");
-    browser.text("#collection-news", text -> text.startsWith("There is a member"));
+    browser.text("#newer", "1.5"::equals);
     browser.click("[aria-label='Edit ann']");
     browser.click("#dialog-yes");
     browser.awaitValue("#element-value", "1.5");
@@ -922,7 +923,7 @@ class ConsoleKeysTest {
   private static void saveValue(String json, String news) {
     browser.type("#element-value", json);
     browser.click("#element-save");
-    browser.text("#collection-news", text -> text.contains(news));
+    browser.text("#conflict:not([hidden]), #collection-news", text -> text.contains(news));
   }
 
   @Test
@@ -1056,11 +1057,9 @@ class ConsoleKeysTest {
     browser.text("#rename-news", text -> text.startsWith("There is a key of this name already."));
     assertThat(store.get("clash:a")).contains("1");
     assertThat(store.get("clash:b")).contains("2");
-    browser.type(":focus", ".." + Keys.ENTER);
-    browser.text("#rename-news", text -> text.startsWith("Browsers can't open"));
 
     call("DEL", "clash:a");
-    browser.type("#rename-name", "clash:c" + Keys.ENTER);
+    browser.type(":focus", "clash:c" + Keys.ENTER);
     browser.text("#rename-news", "This key does not exist any more."::equals);
   }
 
@@ -1202,7 +1201,7 @@ class ConsoleKeysTest {
 
     browser.click("[aria-label='Edit $[1].qty[0]']");
     call("JSON.ARRINSERT", "cart", "$", "0", "{\"id\":\"d\",\"qty\":[1]}");
-    saveValue("7", "has changed $[1]. Nothing");
+    saveValue("7", "has changed $[1]. Yours is not saved");
     assertThat(call("JSON.GET", "cart", "$..qty[0]")).isEqualTo(ReplyValue.text("[1,1,1,1]"));
   }
 

@@ -97,8 +97,9 @@ class ConsoleSavingTest {
     browser.type("#value", "mine");
     browser.run(
         HOLD_BACK
-            + READ_AFTER_A_SAVE
             + """
+            let reads = 0; // the first one belongs to the save
+            const isLate = (path, method) => method === 'GET' && path === arguments[0] && ++reads > 1;
             const other = new XMLHttpRequest();
             other.open('PUT', '/kv/late', false);
             other.send('theirs');
@@ -198,7 +199,8 @@ class ConsoleSavingTest {
     store.set("long", "x".repeat((1 << 20) + 1));
     open("long");
     browser.text("#note", text -> text.contains("too long"));
-    assertThat(browser.isShown("#save")).isFalse();
+    assertThat(browser.isShown("#value")).isFalse();
+    assertThat(browser.isEnabled("#save")).isFalse();
     assertThat(browser.isShown("#delete")).isTrue();
   }
 }

@@ -116,6 +116,25 @@ class ConsoleUsersTest {
   }
 
   @Test
+  void userWithAPrefixEditsACollection() {
+    try (Browser browser = Browser.start(home)) {
+      browser.open(console(SecureCluster.TILL, SecureCluster.TILL_SECRET, "#keys/default//+"));
+      browser.type("#name", "till:own:ranks");
+      browser.click("#type option[value=zset]");
+      browser.type("#first", "ann");
+      browser.type("#value", "1");
+      browser.type("#ttl", "2h" + Keys.ENTER);
+      browser.click("[aria-label='Edit ann']");
+      browser.type("#element-value", "2");
+      browser.click("#element-save");
+      browser.text("#elements .preview", "2"::equals);
+      browser.click("#collection-delete"); // another test counts the keys of this folder
+      browser.click("#dialog-yes");
+      browser.text("#collection", String::isEmpty);
+    }
+  }
+
+  @Test
   void userWithoutOperateSeesNoCommandButtons() {
     try (Browser browser = Browser.start(home)) {
       browser.open(console(SecureCluster.ADA, SecureCluster.ADA_PASSWORD, ""));

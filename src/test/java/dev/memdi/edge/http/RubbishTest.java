@@ -36,7 +36,8 @@ class RubbishTest extends HttpEdgeFixture {
           GET http://h/kv/%zz | 400 | invalid | expected HEXDIG
           GET /kv/{a}b       | 404 | not-found | the key '{a}b' does not exist
           GET http://h/kv/a?read=local | 404 | not-found | the key 'a' does not exist
-          GET /kv/a?reed=local | 400 | invalid | unknown query parameters [reed]; this route takes [database, keyspace, read, timeout]
+          GET /kv/a?name=b | 400 | invalid | with the parameter name, write - for the key in the path
+          GET /kv/a?reed=local | 400 | invalid | unknown query parameters [reed]; this route takes [database, keyspace, name, read, timeout]
           GET /kv/a?read=LOCAL | 400 | invalid | read: 'LOCAL' is not one of linearizable, local, one, quorum, all
           PUT /kv/a?ack=most  | 400 | invalid | ack: 'most' is not one of leader, quorum, disk
           PUT /kv/a?ttl=-5s  | 400 | invalid | ttl: '-5s' is not a duration of at least 1ms

@@ -76,7 +76,13 @@ public record RequestContext(
 
   /** The path's first variable as a key. */
   public Key key() {
-    return key(path.bytes(0));
+    Bytes name = target.query().get("name");
+    if (name != null && !path.segments().getFirst().equals("-")) {
+      throw Rejection.invalid("with the parameter name, write - for the key in the path");
+    }
+    return name != null && name.isEmpty()
+        ? Database.key(database(), name)
+        : key(name == null ? path.bytes(0) : name);
   }
 
   /**
@@ -126,7 +132,7 @@ public record RequestContext(
     return router.hasLeaders() && !backend.settings().get().node().resp().redirect();
   }
 
-  /** HTTP has no empty key, since no path could name it. */
+  /** An empty key is more likely a mistake, unless the parameter {@code name} asks for it. */
   public static Key nonEmptyKey(Bytes bytes) {
     if (bytes.isEmpty()) {
       throw Rejection.invalid("the key is empty");

@@ -40,17 +40,19 @@ public record Route(
   /** A route that reads keys. It takes {@code keyspace}, {@code read} and {@code timeout} too. */
   public static Route read(
       HttpMethod method, String template, Answer answer, String... parameters) {
-    return new Route(method, template, Need.READ, forKeys("read", parameters), answer);
+    return new Route(method, template, Need.READ, forKeys(template, "read", parameters), answer);
   }
 
   /** A route that writes keys. It takes {@code keyspace}, {@code ack} and {@code timeout} too. */
   public static Route write(
       HttpMethod method, String template, Answer answer, String... parameters) {
-    return new Route(method, template, Need.WRITE, forKeys("ack", parameters), answer);
+    return new Route(method, template, Need.WRITE, forKeys(template, "ack", parameters), answer);
   }
 
-  private static Set<String> forKeys(String mode, String[] others) {
-    return Stream.concat(Stream.of("keyspace", mode, "timeout"), Stream.of(others))
+  private static Set<String> forKeys(String template, String mode, String[] others) {
+    Stream<String> name = template.startsWith("/kv/{key}") ? Stream.of("name") : Stream.empty();
+    return Stream.of(Stream.of("keyspace", mode, "timeout"), name, Stream.of(others))
+        .flatMap(some -> some)
         .collect(Collectors.toSet());
   }
 
