@@ -241,10 +241,12 @@ class ConsoleKeysTest {
     browser.click("#database option[value='5']");
     browser.text("#rows", text -> text.matches("<b>q list 3 items\\s+db: folder 2 keys"));
 
+    browser.type("#beginning", "db:");
     browser.click("#largest");
-    browser.text("#rows", text -> text.matches("(?s)db:long string [\\d.]+ KiB.*<b>q.*"));
+    browser.text("#rows", text -> text.matches("(?s)db:long string, database 5 .* KiB.*db:s.*"));
+    browser.type("#beginning", "<b>q");
     browser.click("#type-filter option:nth-child(5)");
-    browser.text("#rows", text -> text.matches("<b>q list \\d+ B"));
+    browser.text("#rows", text -> text.matches("<b>q list, database 5 \\d+ B"));
     browser.click("#rows a");
     browser.text("#elements tr:nth-child(3)", text -> text.matches("(?s)2\\s+c\\s.*"));
 
