@@ -250,13 +250,17 @@ final class BatchPreparation {
                 number, context.host(), context.rules(), missed, fetchedBytes, asksRanks));
   }
 
+  /** A script may exceed the quota, so a full heap or disk of any shard takes precedence. */
   private WriteBounds.Room room() {
+    WriteBounds.Room room = WriteBounds.Room.FREE;
     for (BatchShard shard : shards.values()) {
-      if (shard.room() != WriteBounds.Room.FREE) {
+      if (shard.room() == WriteBounds.Room.OVER_QUOTA) {
+        room = shard.room();
+      } else if (shard.room() != WriteBounds.Room.FREE) {
         return shard.room();
       }
     }
-    return WriteBounds.Room.FREE;
+    return room;
   }
 
   private void fetchAndRerun() {

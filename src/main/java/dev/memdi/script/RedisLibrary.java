@@ -155,14 +155,20 @@ final class RedisLibrary {
     return field(lua, "err", code + " " + trimmed(text.substring(Math.max(start, space + 1))));
   }
 
-  /** Only memdi has this function. It ends the script as a limit does, with the script's reason. */
+  /**
+   * Only memdi has this function. It ends the script as a limit does. No argument is invalid, since
+   * an error would keep the writes.
+   */
   private static Object undo(LuaState lua, LuaArgs args) {
-    if (!isOneString(args)) {
-      throw error(lua, "redis.undo() requires one argument, the reason.");
-    }
-    throw new ScriptAbort(
-        Refusal.Invalid.ofCommand(
-            "ERR " + ScriptReplies.line(args.string(1)) + OwnRefusals.SCRIPT_LIMIT));
+    String given =
+        args.get(1) instanceof LuaTable reply && reply.get("err") instanceof String error
+            ? error.replaceFirst("^ERR ", "")
+            : lua.toText(args.get(1));
+    String reason =
+        given == null || given.isEmpty()
+            ? "the script called redis.undo"
+            : ScriptReplies.line(given);
+    throw new ScriptAbort(Refusal.Invalid.ofCommand("ERR " + reason + OwnRefusals.SCRIPT_LIMIT));
   }
 
   private static Object sha1(LuaState lua, LuaArgs args) {

@@ -5,6 +5,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
@@ -51,6 +52,7 @@ final class ScriptRun {
   boolean isReadOnly;
 
   private boolean allowsOom;
+  private boolean hasCalledWrite; // even one that failed or changed nothing
   private boolean hasFlushed;
   private boolean awaitsCursors;
   private @Nullable Cursors cursors; // most runs scan nothing
@@ -97,9 +99,15 @@ final class ScriptRun {
 
   void requireCapacity() {
     Optional<Refusal.Busy> lack = keys.lackOfRoom();
-    if (lack.isPresent() && !allowsOom) {
+    if (lack.isPresent() && !allowsOom && !mayExceedQuota()) {
       throw new CommandException(lack.get());
     }
+  }
+
+  /** Whether only the quota is used up, and Redis would let the script exceed {@code maxmemory}. */
+  private boolean mayExceedQuota() {
+    return (allowsOom || hasCalledWrite)
+        && keys.lackOfRoom().filter(lack -> lack.kind() == RefusalKind.QUOTA).isPresent();
   }
 
   CommandValues values() {
@@ -121,7 +129,11 @@ final class ScriptRun {
   StepAnswers step(Step step) {
     Refusal early = scripts.host.refuse(step).orElse(null);
     long before = keys.work();
-    Outcome outcome = early == null ? keys.run(step) : new Outcome.Refused(early);
+    Outcome outcome = 
+        early != null
+            ? new Outcome.Refused(early)
+            : mayExceedQuota() ? keys.runEvenIfFull(step) : keys.run(step);
+    hasCalledWrite |= step instanceof Step.Call call && call.writes();
     charge(before);
     if (outcome instanceof Outcome.Refused(Refusal refusal)) {
       throw OwnRefusals.contains(refusal)

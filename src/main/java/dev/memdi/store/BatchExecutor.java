@@ -263,14 +263,14 @@ public final class BatchExecutor {
     /** As in Redis, full memory does not stop a script that has begun to write. */
     @Override
     public Outcome run(Step step) {
-      if (recorder != null) {
-        recorder.step(step);
-      }
       return run(step, /* needsMemory= */ !hasWritten());
     }
 
     /** Only its last step or the whole script can be undone, so the values between are garbage. */
     private Outcome run(Step step, boolean needsMemory) {
+      if (recorder != null) {
+        recorder.step(step);
+      }
       int before = executor.transaction().size();
       Outcome outcome = checked(executor.steps().stepOfScript(step, needsMemory));
       if (before - changesBefore >= FEW_CHANGES && executor.transaction().size() > before) {

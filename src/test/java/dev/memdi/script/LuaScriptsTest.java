@@ -280,7 +280,6 @@ class LuaScriptsTest {
   void undoRefusesTheScriptWithItsReasonAlsoInPcall() {
     assertThat(shard.eval("redis.call('set', 'k', 1) pcall(redis.undo, 'no\\nstock')"))
         .isEqualTo("refused ERR no stock. It changed nothing");
-    assertThat(shard.eval("redis.undo()")).contains("requires one argument");
   }
 
   @Test

@@ -74,6 +74,9 @@ class ScriptsOnDiskTest {
       assertThat(client.call("EVAL", catches, "0")).startsWith("OOM");
       assertThat(client.call("EVAL", "#!lua\n" + catches, "0")).startsWith("-OOM");
       assertThat(client.call("EVAL", "#!lua flags=allow-oom\n" + catches, "0")).startsWith("OOM");
+      assertThat(client.call("EVAL", "redis.call('del', 'new') " + catches, "0")).startsWith("OOM");
+      client.call("CONFIG", "SET", "maxmemory", "10kb"); // the heap counts, whatever the quota is
+      assertThat(client.call("EVAL", "#!lua flags=allow-oom\n" + catches, "0")).startsWith("OOM");
       assertThat(client.call("EXISTS", "new")).isEqualTo(":0");
       assertThat(client.call("FUNCTION", "LOAD", "REPLACE", RespScriptsTest.library("longer")))
           .startsWith("-OOM");
