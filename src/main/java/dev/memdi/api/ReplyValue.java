@@ -76,11 +76,22 @@ public sealed interface ReplyValue {
    * @param timeoutMillis how long to wait; 0 has no end
    * @param retry the arguments of the next attempt
    * @param seen the shard's revision; only a later change of a key can help
+   * @param retryMillis the pause after which time alone may help; 0 if the shard names none
    */
-  record Blocked(ReplyValue otherwise, long timeoutMillis, List<Bytes> retry, Revision seen)
+  record Blocked(
+      ReplyValue otherwise, long timeoutMillis, List<Bytes> retry, Revision seen, long retryMillis)
       implements ReplyValue {
     public Blocked {
       retry = List.copyOf(retry);
+    }
+
+    public Blocked(ReplyValue otherwise, long timeoutMillis, List<Bytes> retry, Revision seen) {
+      this(otherwise, timeoutMillis, retry, seen, 0);
+    }
+
+    @Internal
+    public Blocked retryAfter(long millis) {
+      return new Blocked(otherwise, timeoutMillis, retry, seen, millis);
     }
 
     /** Whether the keys are in several shards. Then {@code seen} is above all true revisions. */

@@ -145,12 +145,15 @@ final class RemoteCall {
       }
       waitOn();
     } else if (got instanceof Outcome.Refused(Refusal why) && mayPass(why)) {
-      CompletableFuture.delayedExecutor(
-              PAUSE_MILLIS, TimeUnit.MILLISECONDS, Thread::startVirtualThread)
-          .execute(this::waitOn);
+      after(PAUSE_MILLIS, this::waitOn);
     } else {
       outcome.complete(got);
     }
+  }
+
+  private static void after(long millis, Runnable task) {
+    CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Thread::startVirtualThread)
+        .execute(task);
   }
 
   /** A call that has begun to wait continues while its shard has no leader. */
@@ -167,6 +170,10 @@ final class RemoteCall {
       attempting = false;
       end = ending;
       keys().stream().filter(polled::add).forEach(unpolled::add);
+      ReplyValue.Blocked last = blocked;
+      if (last != null && last.retryMillis() > 0) {
+        after(last.retryMillis(), () -> pauseEnded(last));
+      }
     }
     if (end == null) {
       unpolled.forEach(key -> poll(key, 0));
@@ -212,8 +219,23 @@ final class RemoteCall {
     }
     if (retry == null) {
       poll(key, changes.next());
-      return;
+    } else {
+      attempt(retry);
     }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // a later attempt has a pause of its own
+  private void pauseEnded(ReplyValue.Blocked by) {
+    synchronized (this) {
+      if (attempting || ending != null || blocked != by) {
+        return;
+      }
+      attempting = true;
+    }
+    attempt(by.retry());
+  }
+
+  private void attempt(List<Bytes> retry) {
     Request usual = request(retry); // it must see the change, so it never reads locally
     backend.submit(
         new Request(usual.operation(), usual.ack(), Consistency.LINEARIZABLE, usual.timeout())

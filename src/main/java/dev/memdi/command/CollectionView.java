@@ -17,6 +17,9 @@ public interface CollectionView {
   /** The number of parts that a collection may have. */
   int PARTS = ElementEdit.Restore.PARTS;
 
+  /** The last part of a stream. It is derived from the others, so backups leave it out. */
+  int STREAM_INDEX = PARTS - 1;
+
   /** The deadline of a field without a TTL. */
   long NO_DEADLINE = Long.MAX_VALUE;
 

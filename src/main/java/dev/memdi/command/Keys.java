@@ -99,6 +99,11 @@ public interface Keys {
    */
   void hold(long count, long bytesEach);
 
+  /** The bytes that a write may still use for optional data. None if memory or quota is full. */
+  default long spareMemory() {
+    return 0;
+  }
+
   /** Runs reads of which the command keeps next to nothing, so that they count as work only. */
   default void skim(Runnable reads) {
     reads.run();
@@ -111,5 +116,5 @@ public interface Keys {
   Outcome run(Step step);
 
   /** The reply of a blocking command that has found nothing. Its timeout gives a null array. */
-  ReplyValue block(long timeoutMillis, List<Bytes> retry);
+  ReplyValue.Blocked block(long timeoutMillis, List<Bytes> retry);
 }

@@ -75,7 +75,7 @@ sealed class NoKeys implements Keys permits ArgumentTrial {
   }
 
   @Override
-  public ReplyValue block(long timeoutMillis, List<Bytes> retry) {
+  public ReplyValue.Blocked block(long timeoutMillis, List<Bytes> retry) {
     throw stop();
   }
 

@@ -175,7 +175,7 @@ final class WaitingCalls {
     waiter.assurance = earlier.assurance();
     waiter.queues.keySet().forEach(queue -> queue.tried = true);
     waiting.increment();
-    retryByTime(waiter);
+    retryByTime(waiter, earlier.blocked());
     if (earlier.blocked().timeoutMillis() > 0) {
       timeOutAfter(waiter, earlier.blocked().timeoutMillis());
     }
@@ -437,35 +437,35 @@ final class WaitingCalls {
       queue.empty = Math.max(queue.empty, Math.max(seen, before));
       queue.tried = true;
     });
+    retryByTime(waiter, blocked);
     if (isFirst) {
       waiting.increment();
       waiter.call.beginsToWait();
-      retryByTime(waiter);
       if (blocked.timeoutMillis() > 0) {
         timeOutAfter(waiter, blocked.timeoutMillis());
       }
     }
   }
 
-  private void retryByTime(Waiter waiter) {
-    long millis = waiter.call.retryMillis();
+  private void retryByTime(Waiter waiter, ReplyValue.Blocked blocked) {
+    long usual = waiter.call.retryMillis();
     for (Queue queue : waiter.queues.keySet()) {
-      if (millis > 0 && !queue.hasTimer) {
+      if (usual > 0) {
         queue.hasTimer = true;
-        retryAfter(queue, Duration.ofMillis(millis));
+        retryAfter(queue, blocked.retryMillis() > 0 ? blocked.retryMillis() : usual, usual);
       }
     }
   }
 
   /** The calls of a queue would all find the same, so one of them looks. */
-  private void retryAfter(Queue queue, Duration pause) {
+  private void retryAfter(Queue queue, long millis, long laterMillis) {
     if (!queue.waiters.isEmpty()) {
       host.schedule(
           queue,
-          pause,
+          Duration.ofMillis(millis),
           () -> {
             attemptFirst(queue);
-            retryAfter(queue, pause);
+            retryAfter(queue, laterMillis, laterMillis);
           });
     }
   }

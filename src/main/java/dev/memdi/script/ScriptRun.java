@@ -129,7 +129,7 @@ final class ScriptRun {
   StepAnswers step(Step step) {
     Refusal early = scripts.host.refuse(step).orElse(null);
     long before = keys.work();
-    Outcome outcome = 
+    Outcome outcome =
         early != null
             ? new Outcome.Refused(early)
             : mayExceedQuota() ? keys.runEvenIfFull(step) : keys.run(step);

@@ -14,6 +14,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
+import dev.memdi.api.WriteBounds;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
@@ -373,6 +374,12 @@ final class CommandKeys implements Keys {
   }
 
   @Override
+  public long spareMemory() {
+    boolean hasRoom = transaction().bounds().room() == WriteBounds.Room.FREE;
+    return hasRoom ? Math.max(0, transaction().bounds().memory() - needed()) : 0;
+  }
+
+  @Override
   public void skim(Runnable reads) {
     boolean before = skims;
     skims = true;
@@ -402,7 +409,7 @@ final class CommandKeys implements Keys {
   }
 
   @Override
-  public ReplyValue block(long timeoutMillis, List<Bytes> retry) {
+  public ReplyValue.Blocked block(long timeoutMillis, List<Bytes> retry) {
     return new ReplyValue.Blocked(
         ReplyValue.NULL_ARRAY, timeoutMillis, retry, new Revision(revision));
   }

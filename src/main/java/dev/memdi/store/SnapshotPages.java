@@ -1,6 +1,7 @@
 package dev.memdi.store;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
@@ -145,8 +146,11 @@ final class SnapshotPages {
       if (stored.isCollection() && !stored.isDue(shardTime)) {
         byte[] prefix = Elements.prefix(stored.number());
         byte[] from = after.map(last -> OrderedCells.after(last.array())).orElse(prefix);
-        // A restore builds the order of the fields' deadlines again.
-        int parts = stored.hasFieldDeadlines() ? FieldDeadlines.BY_TIME : CollectionView.PARTS;
+        // The order of the fields' deadlines and the index of a stream are built again.
+        int parts =
+            stored.type() == CollectionType.STREAM
+                ? CollectionView.STREAM_INDEX
+                : stored.hasFieldDeadlines() ? FieldDeadlines.BY_TIME : CollectionView.PARTS;
         byte[] end = Elements.start(stored.number(), parts);
         table.elements().scan(from, end, row -> element(stored, row));
         endEntry(stored);
@@ -155,7 +159,7 @@ final class SnapshotPages {
         }
         if (offset
             != table.elements().count(prefix)
-                - (stored.hasFieldDeadlines() ? table.elements().count(end) : 0)) {
+                - (parts < CollectionView.PARTS ? table.elements().count(end) : 0)) {
           throw missingRows();
         }
       }

@@ -21,6 +21,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.command.PlainShard;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
 import java.time.Duration;
@@ -224,6 +225,21 @@ class TypedViewsTest {
     Wait<List<Streams.Entry>> orphan = ann.take(1, FOREVER);
     assertThat(await(streams.deleteGroup(key, "streams"))).isTrue();
     assertThatThrownBy(orphan::join).hasMessageContaining("NOGROUP");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void blockedCallClaimsAnEntryThatBecomesIdle(Place place) {
+    KeyValues store = place.store();
+    String key = place.name("idle");
+    await(store.call("XGROUP", "CREATE", key, "g", "0", "MKSTREAM"));
+    await(store.call("XADD", key, "1", "f", "v"));
+    await(store.call("XREADGROUP", "GROUP", "g", "slow", "STREAMS", key, ">"));
+
+    var claim =
+        store.call(
+            "XREADGROUP", "GROUP", "g", "c", "BLOCK", "0", "CLAIM", "300", "STREAMS", key, ">");
+    assertThat(PlainShard.text(await(claim))).contains("[1-0, [f, v], ");
   }
 
   @ParameterizedTest

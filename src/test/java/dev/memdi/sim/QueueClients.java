@@ -47,9 +47,14 @@ record QueueClients(World world) {
   }
 
   BlockingCall block(Cluster.Life life, String command, Consumer<Outcome> whenDone) {
+    return block(life, command, 1, whenDone);
+  }
+
+  BlockingCall block(
+      Cluster.Life life, String command, long epochMillis, Consumer<Outcome> whenDone) {
     BlockingCall call =
         new BlockingCall(
-            DataCommands.of(words(command)).step(words(command), 0, 1, 1),
+            DataCommands.of(words(command)).step(words(command), 0, epochMillis, 1),
             Ack.QUORUM,
             Consistency.LINEARIZABLE,
             REQUEST_TIMEOUT,

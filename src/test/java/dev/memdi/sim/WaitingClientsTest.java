@@ -17,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The cost of waiting clients, and their fate while a shard has no leader. */
 @Tag("long")
@@ -128,6 +130,22 @@ class WaitingClientsTest {
     assertThat(world.runUntil(() -> !outcomes.isEmpty(), Duration.ofSeconds(5))).isTrue();
     world.run(Duration.ofMillis(500));
     assertThat(outcomes).hasSize(5);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1300, 20", "1300, 700", "300, 150", "2500, 20", "60, 50"})
+  void waiterClaimsAnEntryWhenItBecomesIdle(long minIdle, long idleBefore) {
+    clients.call(leader, "XGROUP CREATE s g 0 MKSTREAM");
+    clients.call(leader, "XADD s 1-1 f #1");
+    long deliveredAt = world.nanos();
+    SimClock clock = new SimClock(follower.machine());
+    clients.block(follower, "XREADGROUP GROUP g stuck STREAMS s >", clock.epochMillis(), _ -> {});
+    world.run(Duration.ofMillis(idleBefore));
+    String claim = "XREADGROUP GROUP g c BLOCK 0 CLAIM " + minIdle + " STREAMS s >";
+    clients.block(follower, claim, clock.epochMillis(), outcomes::add);
+
+    assertThat(world.runUntil(() -> !outcomes.isEmpty(), Duration.ofSeconds(5))).isTrue();
+    assertThat((world.nanos() - deliveredAt) / 1_000_000).isBetween(minIdle - 5, minIdle + 50);
   }
 
   private void blockClaimers() {

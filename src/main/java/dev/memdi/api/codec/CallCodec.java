@@ -27,6 +27,7 @@ final class CallCodec {
   private static final int BOOL = 9;
   private static final int BIG_NUMBER = 10;
   private static final int VERBATIM = 11;
+  private static final int BLOCKED_WITH_PAUSE = 12;
   private static final ReplyValue.Shape[] SHAPES = ReplyValue.Shape.values();
 
   /** Protects the stack from malformed bytes. */
@@ -159,11 +160,14 @@ final class CallCodec {
         out.putList(items, item -> writeReply(item, out, depth - 1));
       }
       case ReplyValue.Blocked blocked -> {
-        out.putByte(BLOCKED);
+        out.putByte(blocked.retryMillis() == 0 ? BLOCKED : BLOCKED_WITH_PAUSE);
         writeReply(blocked.otherwise(), out, depth - 1);
         out.putVarint(blocked.timeoutMillis());
         putArguments(blocked.retry(), out);
         out.putVarint(blocked.seen().index());
+        if (blocked.retryMillis() != 0) {
+          out.putVarint(blocked.retryMillis());
+        }
       }
     }
   }
@@ -198,12 +202,13 @@ final class CallCodec {
         }
         yield new ReplyValue.Aggregate(shape, items);
       }
-      case BLOCKED ->
+      case BLOCKED, BLOCKED_WITH_PAUSE ->
           new ReplyValue.Blocked(
               readReply(in, depth - 1),
               in.takeUpTo(Long.MAX_VALUE, "a timeout"),
               takeArguments(in),
-              OperationCodec.takeRevision(in));
+              OperationCodec.takeRevision(in),
+              tag == BLOCKED ? 0 : in.takeUpTo(Integer.MAX_VALUE, "a pause"));
       default -> throw new MalformedBytesException("unknown reply tag " + tag);
     };
   }

@@ -31,6 +31,8 @@ public enum Feature {
    * Shards draw random keys, and coordinators run the long scans of collections in {@code MULTI}.
    */
   KEY_ORDER(12),
+  /** {@code XREADGROUP … CLAIM} indexes its group, and reports when an entry becomes idle. */
+  DELIVERY_INDEX(12),
   /** A replica can be polled for keyspace notifications, in which a flush causes no gap. */
   NOTIFICATION_POLLS(12);
 

@@ -36,7 +36,10 @@ public record ClusterMap(
     boolean leaderless,
     Optional<Storage> storage) {
   /** The version of the protocol that a client names in {@code MEMDI HELLO}. */
-  public static final int VERSION = 4;
+  public static final int VERSION = 5;
+
+  /** The version of release 0.6.0, whose clients can't read the pause of a blocked command. */
+  public static final int OLDEST_VERSION = 4;
 
   /** The first number of a map. A client refuses a map with another one. */
   private static final int FORMAT = 1;

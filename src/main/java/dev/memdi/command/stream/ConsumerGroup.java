@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Part 2, by the group's name: its number, the last delivered ID, the read entries plus 1,
- *       and the numbers of pending entries, of consumers and of consumers ever created.
+ *       and the numbers of pending entries, of consumers and of consumers ever created. A 1 follows
+ *       if it may have a {@link DeliveryIndex}, so that other groups need not look for one.
  *   <li>Part 3, by group and a consumer's name: the consumer's number.
  *   <li>Part 4, by group and consumer: the number of its pending entries, the seen time, the active
  *       time plus 1, and its name.
@@ -77,6 +78,7 @@ final class ConsumerGroup {
   private final Bytes name;
   private final long number;
   private final Map<Long, Consumer> loaded = new LinkedHashMap<>();
+  private final DeliveryIndex index = new DeliveryIndex(this);
   private EntryId lastDelivered = EntryId.MIN;
   private long read;
   private long pending;
@@ -156,6 +158,9 @@ final class ConsumerGroup {
     group.pending = in.number();
     group.consumers = in.number();
     group.consumersCreated = in.number();
+    if (in.hasMore()) {
+      group.index.load();
+    }
     return group;
   }
 
@@ -168,7 +173,8 @@ final class ConsumerGroup {
   void store() {
     if (isDirty) {
       StreamEncoder out = prefix().id(lastDelivered).number(read + 1).number(pending);
-      stream.part(GROUPS).put(name, out.number(consumers).number(consumersCreated).done());
+      out.number(consumers).number(consumersCreated);
+      stream.part(GROUPS).put(name, (index.exists() ? out.number(1) : out).done());
       isDirty = false;
     }
     for (Consumer each : loaded.values()) {
@@ -183,6 +189,7 @@ final class ConsumerGroup {
     for (int part = CONSUMER_NAMES; part <= OWNED; part++) {
       stream.part(part).removeRange(prefix().done(), end());
     }
+    index.drop();
     stream.part(GROUPS).remove(name);
     stream.groupDestroyed();
     stream.changed(Cause.XGROUP_DESTROY);
@@ -190,6 +197,17 @@ final class ConsumerGroup {
 
   StreamView stream() {
     return stream;
+  }
+
+  /** Returns the index after at most {@code max} entries were added to it. */
+  DeliveryIndex extendedIndex(long max) {
+    isDirty |= max > 0 && !index.exists();
+    index.extend(max);
+    return index;
+  }
+
+  void dropIndex() {
+    index.drop();
   }
 
   Bytes name() {
@@ -318,10 +336,11 @@ final class ConsumerGroup {
     Bytes to = prefix(consumer.number + 1).done();
     if (consumer.pending == pending) {
       stream.part(PENDING).removeRange(prefix().done(), end());
+      index.drop();
     } else {
       List<EntryId> ids = owned(consumer, EntryId.MIN, max);
       for (EntryId id : ids) {
-        stream.part(PENDING).remove(prefix().id(id).done());
+        var _ = removePending(id);
       }
       if (ids.size() < consumer.pending) {
         to = Part.after(prefix(consumer.number).id(ids.getLast()).done());
@@ -385,6 +404,7 @@ final class ConsumerGroup {
     Bytes value =
         new StreamEncoder().number(consumer.number).number(deliveredAt).number(deliveries).done();
     Pending before = decodePending(id, stream.part(PENDING).put(prefix().id(id).done(), value));
+    index.replace(before, new Pending(id, consumer.number, deliveredAt, deliveries));
     if (before != null) {
       if (before.owner == consumer.number) {
         return;
@@ -397,11 +417,17 @@ final class ConsumerGroup {
 
   /** Returns whether the entry was pending. */
   boolean acknowledge(EntryId id) {
-    Pending before = decodePending(id, stream.part(PENDING).remove(prefix().id(id).done()));
+    Pending before = removePending(id);
     if (before != null) {
       disown(before);
     }
     return before != null;
+  }
+
+  private @Nullable Pending removePending(EntryId id) {
+    Pending before = decodePending(id, stream.part(PENDING).remove(prefix().id(id).done()));
+    index.replace(before, null);
+    return before;
   }
 
   private void disown(Pending entry) {
@@ -429,7 +455,7 @@ final class ConsumerGroup {
     return new Pending(id, in.number(), in.number(), in.number());
   }
 
-  private StreamEncoder prefix() {
+  StreamEncoder prefix() {
     return new StreamEncoder().number(number);
   }
 
@@ -438,7 +464,7 @@ final class ConsumerGroup {
   }
 
   /** The first name after those of this group. */
-  private Bytes end() {
+  Bytes end() {
     return new StreamEncoder().number(number + 1).done();
   }
 }

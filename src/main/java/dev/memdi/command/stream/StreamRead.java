@@ -5,6 +5,7 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.Element;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
@@ -30,6 +31,13 @@ final class StreamRead {
   private static final long NO_BLOCK = -1;
   private static final long NO_CLAIM = -1;
   private static final int BYTES_PER_CLAIM = 96;
+
+  /** One command adds at most so many entries to an index. Replay depends on both numbers. */
+  private static final int MAX_INDEXED = 20_000;
+
+  /** About twice the memory that adding an entry takes, so that the delivery has the rest. */
+  private static final int BYTES_PER_INDEXED = 1024;
+
   private static final Comparator<Pending> BY_DELIVERY =
       Comparator.comparingLong(Pending::deliveredAt)
           .thenComparing(Pending::id, (a, b) -> a.isAfter(b) ? 1 : b.isAfter(a) ? -1 : 0);
@@ -41,6 +49,7 @@ final class StreamRead {
   private long count = Long.MAX_VALUE;
   private long timeout = NO_BLOCK;
   private long minIdle = NO_CLAIM;
+  private long untilIdle = Long.MAX_VALUE; // milliseconds until an entry can be claimed
   private boolean needsAck = true;
   private int groupAt; // the consumer follows the group
   private int keysAt;
@@ -83,12 +92,11 @@ final class StreamRead {
           : ALONE.kind(arguments);
     }
 
-    /** A pending entry becomes idle without a change of its key. */
     @Override
     public long retryMillis(List<Bytes> arguments) {
       return argumentsAfter("CLAIM", isOfGroup ? arguments : List.of()).stream()
           .flatMap(idle -> Numbers.integer(idle).stream())
-          .mapToLong(idle -> Math.clamp(idle, 100, 1000))
+          .mapToLong(StreamRead::pause)
           .min()
           .orElse(0);
     }
@@ -114,6 +122,15 @@ final class StreamRead {
       }
       return found;
     }
+  }
+
+  /** The longest pause of a blocked claim. A delivery or an {@code XCLAIM … IDLE} wakes nobody. */
+  private static long pause(long minIdle) {
+    return Math.clamp(minIdle, 100, 1000);
+  }
+
+  private boolean mayIndex() {
+    return Feature.DELIVERY_INDEX.isIn(in.context().level());
   }
 
   /** Steps over the options with their arguments, since a name may be {@code streams} too. */
@@ -313,11 +330,15 @@ final class StreamRead {
 
   /** Keeps at most {@code max} entries in memory, however many are pending. */
   private List<Pending> longestIdle(ConsumerGroup group, long max) {
+    long changes = mayIndex() ? Math.min(MAX_INDEXED, keys.spareMemory() / BYTES_PER_INDEXED) : 0;
+    DeliveryIndex index = group.extendedIndex(changes);
     PriorityQueue<Pending> kept = new PriorityQueue<>(BY_DELIVERY.reversed());
     Predicate<Pending> offer =
         it -> {
-          if (it.idle(in.epochMillis()) >= minIdle
-              && (kept.size() < max || BY_DELIVERY.compare(it, kept.element()) < 0)
+          long idle = it.idle(in.epochMillis());
+          if (idle < minIdle) {
+            untilIdle = Math.min(untilIdle, minIdle - idle);
+          } else if ((kept.size() < max || BY_DELIVERY.compare(it, kept.element()) < 0)
               && group.stream().get(it.id()) != null) {
             if (kept.size() < max) {
               keys.hold(1, BYTES_PER_CLAIM);
@@ -326,9 +347,12 @@ final class StreamRead {
             }
             kept.add(it);
           }
-          return true;
+          return !index.isComplete() || (idle >= minIdle && kept.size() < max);
         };
-    keys.skim(() -> group.scanPending(null, EntryId.MIN, EntryId.MAX, offer));
+    keys.skim(
+        index.isComplete()
+            ? () -> index.scan(changes, offer)
+            : () -> group.scanPending(null, EntryId.MIN, EntryId.MAX, offer));
     return kept.stream().sorted(BY_DELIVERY).toList();
   }
 
@@ -394,6 +418,10 @@ final class StreamRead {
     if (!found.isEmpty()) {
       return new ReplyValue.Aggregate(ReplyValue.Shape.MAP_OF_PAIRS, found);
     }
-    return timeout == NO_BLOCK ? ReplyValue.NULL_ARRAY : keys.block(timeout, retry);
+    if (timeout == NO_BLOCK) {
+      return ReplyValue.NULL_ARRAY;
+    }
+    boolean isTimed = minIdle != NO_CLAIM && mayIndex();
+    return keys.block(timeout, retry).retryAfter(isTimed ? Math.min(untilIdle, pause(minIdle)) : 0);
   }
 }

@@ -62,6 +62,16 @@ class CallCodecTest {
   }
 
   @Test
+  void pauseOfABlockedCommandHasItsBytes() {
+    var blocked = new ReplyValue.Blocked(ReplyValue.NULL_ARRAY, 5, List.of(A), new Revision(9), 7);
+    assertBytes(
+        new Outcome.Done(new Result.Replied(blocked), new Assurance.Acknowledged(Ack.QUORUM)),
+        "010c0c050105010161090702",
+        OutcomeCodec::write,
+        OutcomeCodec::read);
+  }
+
+  @Test
   void replyHasItsBytes() {
     List<ReplyValue> items =
         new ArrayList<>(

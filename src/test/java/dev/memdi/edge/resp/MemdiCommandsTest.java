@@ -37,6 +37,8 @@ import dev.memdi.client.protocol.QuorumReadAnswer;
 import dev.memdi.client.protocol.QuorumReadRequest;
 import dev.memdi.client.protocol.SessionTicket;
 import dev.memdi.client.protocol.UnknownSession;
+import dev.memdi.command.PlainShard;
+import dev.memdi.command.registry.DataCommands;
 import dev.memdi.routing.ClusterLimits;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
@@ -58,6 +60,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("cluster")
@@ -117,6 +120,18 @@ class MemdiCommandsTest {
             Outcome.Done.class,
             done ->
                 assertThat(((Result.Found) done.result()).value()).isEqualTo(Bytes.utf8("new")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, 0", "5, 700"})
+  void onlyANewerClientGetsThePauseOfABlockedCommand(String version, long pause) {
+    client.call("MEMDI", "HELLO", version);
+    client.call("XGROUP", "CREATE", "orders:s", "g", "0", "MKSTREAM");
+
+    Outcome outcome =
+        ask(PlainShard.operation("XREADGROUP GROUP g c BLOCK 0 CLAIM 700 STREAMS orders:s >"));
+    var result = (Result.Replied) ((Outcome.Done) DataCommands.outcome(outcome)).result();
+    assertThat(((ReplyValue.Blocked) result.value()).retryMillis()).isEqualTo(pause);
   }
 
   @Test

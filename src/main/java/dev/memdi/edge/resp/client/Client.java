@@ -39,7 +39,7 @@ public final class Client {
   private final ClientChannels channels = new ClientChannels();
   private volatile String name = "";
   private volatile int version = 2;
-  private volatile boolean isJavaClient;
+  private volatile long javaProtocol; // 0 for other clients
   private volatile int database;
   private volatile GuardedNode node;
   private volatile GuardedRouter router;
@@ -155,7 +155,7 @@ public final class Client {
 
   /** Whether it is memdi's Java client, which has sent {@code MEMDI HELLO}. */
   public boolean isJavaClient() {
-    return isJavaClient;
+    return javaProtocol != 0;
   }
 
   /** Whether its library scans all nodes of a cluster, and so finds the keys of replicas again. */
@@ -163,8 +163,12 @@ public final class Client {
     return stats.library().startsWith("jedis");
   }
 
-  public void markJavaClient() {
-    isJavaClient = true;
+  public long javaProtocol() {
+    return javaProtocol;
+  }
+
+  public void setJavaProtocol(long chosen) {
+    javaProtocol = chosen;
   }
 
   public CommandBatch.Options options() {

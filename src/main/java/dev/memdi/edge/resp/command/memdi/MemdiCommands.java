@@ -59,7 +59,7 @@ public final class MemdiCommands {
     if (call.size() > 4) {
       throw CommandException.syntax();
     }
-    if (call.integer(2) < ClusterMap.VERSION) {
+    if (call.integer(2) < ClusterMap.OLDEST_VERSION) {
       throw new CommandException(
           "ERR this client is too old for this node: use the Java client 0.6.0 or later");
     }
@@ -71,7 +71,7 @@ public final class MemdiCommands {
                 .router(call.text(3))
                 .orElseThrow(() -> new CommandException(Refusal.Invalid.noKeyspace(call.text(3))));
     Keyspace keyspace = router.keyspace();
-    call.client().markJavaClient();
+    call.client().setJavaProtocol(call.integer(2));
     Plan answer =
         new Plan.Later(whenDone ->
             call.backend()

@@ -10,7 +10,9 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.RefusalKind;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
+import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
 import dev.memdi.api.resharding.ShardGeneration;
@@ -20,6 +22,7 @@ import dev.memdi.client.protocol.ChangesRequest;
 import dev.memdi.client.protocol.ClientAnswer;
 import dev.memdi.client.protocol.ClientMessage;
 import dev.memdi.client.protocol.ClientRequest;
+import dev.memdi.client.protocol.ClusterMap;
 import dev.memdi.client.protocol.ContinuationAnswer;
 import dev.memdi.client.protocol.NodeAnswer;
 import dev.memdi.client.protocol.NumberedRequest;
@@ -140,7 +143,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
           answers().countRequest(-(OVERHEAD + messageBytes));
           tally.answered(operation, outcome);
           NodeAnswer answer =
-              new ClientAnswer(message.sequence(), isMoved(message, router), outcome);
+              new ClientAnswer(message.sequence(), isMoved(message, router), readable(outcome));
           long size = mayBeLarge ? SizeEstimate.of(outcome) : 0;
           if (size > MAX_ON_LOOP) {
             answers().endOn(backend.worker(), reserved, size, answer);
@@ -149,6 +152,23 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
           }
         };
     router.submit(new Submission(request, whenDone).with(mayWait ? Pacing.WAIT : Pacing.ORDERED));
+  }
+
+  /** The outcome in a form that the client's version can read. */
+  private Outcome readable(Outcome outcome) {
+    return client.javaProtocol() <= ClusterMap.OLDEST_VERSION
+            && outcome instanceof Outcome.Done(Result result, var assurance)
+        ? new Outcome.Done(withoutPause(result), assurance)
+        : outcome;
+  }
+
+  private static Result withoutPause(Result result) {
+    return switch (result) {
+      case Result.Replied(ReplyValue.Blocked blocked) -> new Result.Replied(blocked.retryAfter(0));
+      case Result.Many(var all) when all.size() == 1 ->
+          new Result.Many(List.of(withoutPause(all.getFirst())));
+      default -> result;
+    };
   }
 
   /** Whether a short step may return or store much more than it brings. */
