@@ -69,6 +69,8 @@ record Crowd(Layout layout, int fillPercent, boolean spread, Event event, List<G
   enum Reading {
     FAST,
     SLOWLY,
+    /** Only after it has sent a whole round. */
+    LATE,
     NEVER
   }
 

@@ -150,6 +150,9 @@ final class CrowdClients {
       for (int round = 0; round < group.rounds(); round++) {
         // A node may stop reading a pipeline until the client has read the first replies.
         Thread sender = Thread.startVirtualThread(() -> sendUnlessClosed(group, socket, words));
+        if (group.reading() == Reading.LATE) {
+          sender.join();
+        }
         for (int i = 0; i < requests(group); i++) {
           answers.add(read(group, socket));
         }

@@ -31,6 +31,7 @@ final class CrowdCluster {
           "replication",
           "snapshots",
           "searches",
+          "pipelines",
           "conditions",
           "scripts",
           "tracking",

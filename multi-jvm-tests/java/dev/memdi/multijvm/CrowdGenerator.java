@@ -200,7 +200,9 @@ final class CrowdGenerator {
   }
 
   private Reading reading() {
-    return random.nextBoolean() ? Reading.FAST : oneOf(List.of(Reading.values()));
+    return random.nextBoolean()
+        ? Reading.FAST
+        : oneOf(List.of(Reading.FAST, Reading.SLOWLY, Reading.NEVER));
   }
 
   /** Each order of magnitude is equally likely. */

@@ -2,6 +2,7 @@ package dev.memdi.multijvm;
 
 import static dev.memdi.multijvm.CrowdGenerator.HYBRID;
 import static dev.memdi.multijvm.CrowdGenerator.SEARCH;
+import static dev.memdi.multijvm.CrowdGenerator.SET;
 import static dev.memdi.multijvm.CrowdGenerator.SET_OWN;
 import static dev.memdi.multijvm.CrowdSocket.OK;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.multijvm.Crowd.Form;
 import dev.memdi.multijvm.Crowd.Group;
 import dev.memdi.multijvm.Crowd.Layout;
+import dev.memdi.multijvm.Crowd.Reading;
+import dev.memdi.multijvm.CrowdCall.Data;
+import dev.memdi.multijvm.CrowdCall.Template;
 import dev.memdi.multijvm.CrowdCluster.Shape;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -43,6 +47,15 @@ class SingleNodeCrowdsIT extends ServingCrowds {
   void hybridSearchesAllSucceed() throws Exception {
     Group searchers = Group.of(100, HYBRID, 5_000_000);
     assertAnswers(ONE_NODE, Crowd.of(Layout.EIGHT_SHARDS_IN_MEMORY, 0, searchers), 100, OK);
+  }
+
+  @Order(1)
+  @Test
+  void pipelineOfHundredMegabytesIsReadLateBesideOtherClients() throws Exception {
+    Template swap = new Template(Data.STRING, "GETSET <data> <value>");
+    Group late = Group.of(1, swap, 100_000).in(Form.PIPELINE, 1000).thatRead(Reading.LATE);
+    Group others = Group.of(5, SET, 100_000).times(100);
+    assertAnswers(ONE_NODE, Crowd.of(Layout.ONE_SHARD_IN_MEMORY, 0, late, others), 1500, OK);
   }
 
   /** Leaves its node full, so the next test has another one. */

@@ -46,7 +46,7 @@ public final class ChildAccount {
   private long tickets;
 
   ChildAccount(MemoryAccount account, Use use) {
-    this(account, use, null, () -> account.limit(use), () -> true);
+    this(account, use, null, () -> account.limit(use), () -> use != Use.PIPELINES);
   }
 
   private ChildAccount(

@@ -45,6 +45,7 @@ public final class ConnectionAccount {
   private final Reservation queued;
   private volatile BooleanSupplier isAnonymous = () -> false;
   private volatile boolean isCheckDue;
+  private long movedAtCheck;
   private long movedAtProgress;
 
   // The lock of "all" guards these.
@@ -144,6 +145,7 @@ public final class ConnectionAccount {
     return switch (use) {
       case REPLIES -> output() + queued.bytes();
       case REQUESTS -> input == null ? 0 : input.held;
+      case PIPELINES -> input == null ? 0 : input.backlogBytes();
       case STATE -> state.bytes() + anonymousState.bytes();
       default -> 0;
     };
@@ -151,7 +153,7 @@ public final class ConnectionAccount {
 
   /** The heap that closing it would free. Only strangers are closed for a mere connection. */
   long heapBytes() {
-    long requests = bytes(Use.REQUESTS) / 2; // the rest is for copies
+    long requests = bytes(Use.REQUESTS) / 2 + bytes(Use.PIPELINES); // without copies
     return requests + bytes(Use.REPLIES) + bytes(Use.STATE) + (isAnonymous() ? idle.bytes() : 0);
   }
 
@@ -192,11 +194,20 @@ public final class ConnectionAccount {
     if (input != null) {
       input.checked(received == 0, awaitsClient);
     }
+    if (input != null && awaitsReader && socket.moved() == movedAtCheck) {
+      input.source.readsNothing();
+    }
+    movedAtCheck = socket.moved();
     all.unwatchIfIdle(this);
   }
 
   /** Its replies count as free at once, so that the next client is closed only if necessary. */
   void evict(@Nullable Use use, long bytes) {
+    Intake input = intake;
+    if (use == Use.PIPELINES && input != null) { // it tells its client, and then closes itself
+      socket.onLoop(input.source::dropBacklog);
+      return;
+    }
     long own = unsent.bytes() + queued.bytes();
     close();
     unfreed = own;

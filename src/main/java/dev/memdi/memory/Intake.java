@@ -31,13 +31,20 @@ public final class Intake {
 
     /** Whether its requests can't end before the client sends more. */
     boolean awaitsSender();
+
+    /** Its client has read nothing since the last check. */
+    default void readsNothing() {}
+
+    /** Its backlog must go, since the client reads too little and the memory is full. */
+    default void dropBacklog() {}
   }
 
   volatile long held;
+  final Source source;
 
   private final ConnectionAccount connection;
   private final Reservation reservation;
-  private final Source source;
+  private final Reservation backlog;
   private final Runnable resume;
   private final AtomicLong received = new AtomicLong(); // since the last check
   private volatile long advance; // the size to which the reservation has grown ahead of the input
@@ -46,6 +53,7 @@ public final class Intake {
   public Intake(ConnectionAccount connection, Source source) {
     this.connection = connection;
     this.reservation = connection.node.reserve(Use.REQUESTS);
+    this.backlog = connection.node.reserve(Use.PIPELINES);
     this.source = source;
     this.resume = () -> connection.socket.onLoop(source::resume);
     connection.intake = this;
@@ -125,6 +133,21 @@ public final class Intake {
     return paid;
   }
 
+  /** Sets the input that waits until the client reads its replies. */
+  public void holdsBacklog(long bytes) {
+    var _ = backlog.stopWaiting();
+    backlog.set(bytes);
+  }
+
+  /** Whether a backlog of that size may grow by a read. If not, it resumes later. */
+  public boolean mayExtendBacklog(long bytes) {
+    return backlog.growOrWait(bytes + STEP, resume);
+  }
+
+  long backlogBytes() {
+    return backlog.bytes() + (backlog.isWaiting() ? STEP : 0);
+  }
+
   /** Whether all requests together are so far above their limit that what can't wait is refused. */
   public boolean isFarOverLimit() {
     return reservation.child().isOverdrawn();
@@ -132,7 +155,8 @@ public final class Intake {
 
   /** Whether the input that it has not paid for must be refused. */
   public boolean isOverdrawn() {
-    return held > advance && !reservation.child().hasTurn(reservation) && isFarOverLimit();
+    return (backlog.bytes() > 0 && backlog.child().used() > backlog.child().limit())
+        || (held > advance && !reservation.child().hasTurn(reservation) && isFarOverLimit());
   }
 
   /** All complete requests have ended, so the next one queues behind those of other clients. */

@@ -192,8 +192,7 @@ public final class MemoryAccount implements Extension {
     if (recallsLoan && loan() == 0) {
       recallsLoan = false;
     }
-    long lasting =
-        child(Use.STATE).used() + child(Use.CONNECTIONS).used() + child(Use.SNAPSHOTS).used();
+    long lasting = ofClients() + child(Use.SNAPSHOTS).used();
     return recallsLoan ? 0 : rules.loanLimit(dataBytes(), lasting, scale);
   }
 
@@ -295,7 +294,7 @@ public final class MemoryAccount implements Extension {
   public boolean lacksMemoryForTable(long missing) {
     MemoryRules now = present();
     long taken = tableBytes();
-    for (Use use : List.of(Use.CONNECTIONS, Use.STATE, Use.REQUESTS)) {
+    for (Use use : List.of(Use.CONNECTIONS, Use.STATE, Use.REQUESTS, Use.PIPELINES)) {
       taken += Math.max(0, child(use).used() - now.guarantee(use));
     }
     return !now.holdsSnapshots(taken, child(Use.SNAPSHOTS).used() + missing);
@@ -312,7 +311,12 @@ public final class MemoryAccount implements Extension {
 
   /** The copy of a resharding yields before clients do, so its loan does not count. */
   private long recalled() {
-    return rules.recalled(dataBytes(), child(Use.STATE).used() + child(Use.CONNECTIONS).used());
+    return rules.recalled(dataBytes(), ofClients());
+  }
+
+  /** The memory that only clients can return. */
+  private long ofClients() {
+    return child(Use.STATE).used() + child(Use.CONNECTIONS).used() + child(Use.PIPELINES).used();
   }
 
   /** Called when a child grows. Writes make some child grow, so this notices the data's growth. */

@@ -59,7 +59,7 @@ public record MemoryRules(long heap, long data, long clientMemory) {
       case LOGS, REPLICATION -> reserve / 8;
       case REQUESTS, REPLIES -> reserve / 16;
       case ANONYMOUS -> reserve / 32;
-      case SNAPSHOTS, CONDITIONS, SCRIPTS, RESHARDING -> 0;
+      case SNAPSHOTS, CONDITIONS, SCRIPTS, PIPELINES, RESHARDING -> 0;
       case SEARCHES, TRACKING, STATE, CONNECTIONS -> reserve / 64;
     };
   }
@@ -72,7 +72,7 @@ public record MemoryRules(long heap, long data, long clientMemory) {
       case REQUESTS -> 1 / 3.0;
       case REPLICATION -> 1 / 2.0;
       case STATE -> 3 / 4.0;
-      case CONNECTIONS, SNAPSHOTS -> 7 / 8.0;
+      case CONNECTIONS, SNAPSHOTS, PIPELINES -> 7 / 8.0;
     };
   }
 
@@ -156,7 +156,8 @@ public record MemoryRules(long heap, long data, long clientMemory) {
    * What clients must give back because the data has grown into memory that they had borrowed. The
    * other children return theirs by themselves.
    *
-   * @param lasting the bytes of {@link Use#STATE} and {@link Use#CONNECTIONS}
+   * @param lasting the bytes of {@link Use#STATE}, {@link Use#CONNECTIONS} and {@link
+   *     Use#PIPELINES}
    */
   public long recalled(long dataBytes, long lasting) {
     long forOthers = guarantee(Use.REPLICATION) + guarantee(Use.REQUESTS) + guarantee(Use.REPLIES);

@@ -107,12 +107,15 @@ public final class OpenConnections {
   /** Closes slow clients for those that wait, unless they hold too little to matter. */
   synchronized void check() {
     List.copyOf(watched).forEach(ConnectionAccount::checkSoon);
-    for (Use use : List.of(Use.REQUESTS, Use.REPLIES)) {
+    for (Use use : List.of(Use.REQUESTS, Use.REPLIES, Use.PIPELINES)) {
       ChildAccount child = node.child(use);
       if (child.hasWaiters()) {
         ToLongFunction<ConnectionAccount> size = each -> each.isSlow() ? each.bytes(use) : 0;
         long slow = watched.stream().mapToLong(size).sum();
-        long wanted = Math.min(child.used() - child.limit() * 7 / 8, slow - child.limit() / 8);
+        long excess = child.used() - child.limit() * 7 / 8;
+        // A client whose backlog waits can't continue, however little it holds.
+        long wanted =
+            use == Use.PIPELINES ? Math.max(1, excess) : Math.min(excess, slow - child.limit() / 8);
         var _ = close(watched, size, freed -> freed < wanted, child);
       }
     }
@@ -143,7 +146,8 @@ public final class OpenConnections {
   synchronized void recall(long bytes) {
     ToLongFunction<ConnectionAccount> size =
         each -> {
-          long lasting = Math.max(each.bytes(Use.STATE), each.idle.bytes());
+          long lasting =
+              Math.max(each.bytes(Use.STATE) + each.bytes(Use.PIPELINES), each.idle.bytes());
           return lasting < MIN_RECALLED ? 0 : lasting;
         };
     var _ = close(open, size, freed -> freed < bytes, node.child(Use.STATE));

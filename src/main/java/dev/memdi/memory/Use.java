@@ -13,6 +13,8 @@ public enum Use {
   REPLIES("large replies wait, and slow clients are disconnected"),
   /** Requests and open transactions, from their first byte until they are answered. */
   REQUESTS("large requests wait in their sockets"),
+  /** The input of clients that send a pipeline before they read its replies. */
+  PIPELINES("clients that send long pipelines without reading get an error"),
   /** The copies that a leaderless keyspace makes of the values of conditional writes. */
   CONDITIONS("conditional writes of large values take turns"),
   /** The Lua heap of the scripts that run. */

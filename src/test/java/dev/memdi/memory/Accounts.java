@@ -10,6 +10,7 @@ public final class Accounts {
   public static final Set<Use> TRANSIENT =
       Set.of(
           Use.REQUESTS,
+          Use.PIPELINES,
           Use.REPLIES,
           Use.SEARCHES,
           Use.CONDITIONS,

@@ -10,14 +10,24 @@ final class BatchSize {
   private static final int SMALL = 1 << 20;
   private static final int LARGE = 4 << 20;
 
+  /** A status or a small number takes less than a request. */
+  private static final int SHORT_REPLY = 16;
+
   private int limit = 128;
+  private boolean hadShortReplies;
 
   int limit() {
     return limit;
   }
 
+  /** Whether the last batch has freed more memory than its replies take. */
+  boolean hadShortReplies() {
+    return hadShortReplies;
+  }
+
   /** Adjusts the limit after a batch whose replies took {@code bytes}. */
-  void adapt(long bytes) {
+  void adapt(long bytes, int commands) {
+    hadShortReplies = bytes > 0 && bytes <= (long) SHORT_REPLY * commands;
     if (bytes > LARGE) {
       limit = Math.max(MIN, limit / 2);
     } else if (bytes < SMALL) {

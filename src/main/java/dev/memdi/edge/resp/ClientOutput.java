@@ -8,6 +8,7 @@ import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.protocol.RequestQueue;
 import io.netty.channel.ChannelHandlerContext;
+import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +25,11 @@ final class ClientOutput {
 
   private static final int FEW_MESSAGES = 4 << 10; // bytes
 
-  /** What a client must read in each {@code slow-reader} period. */
+  /** What a client must read or send in each {@code slow-reader} period. */
   private static final int PROGRESS = 1 << 20;
+
+  /** The time in which a client can end a refused pipeline, and begin to read the error. */
+  private static final Duration AFTER_REFUSAL = Duration.ofSeconds(3);
 
   private final RespBackend backend;
   private final ChannelHandlerContext context;
@@ -116,10 +120,10 @@ final class ClientOutput {
     output.holdElsewhere(client.answers().unsent(), replies.heldBytes());
   }
 
-  /** The output is full. The client must read some of it in each {@code slow-reader} period. */
+  /** The output is full. The client must make progress in each {@code slow-reader} period. */
   void beginStall() {
     if (stall == null) {
-      watchStall();
+      watchStall(backend.settings().node().resp().slowReader());
     }
   }
 
@@ -130,30 +134,30 @@ final class ClientOutput {
     }
   }
 
-  private void watchStall() {
-    long moved = output.moved();
-    stall =
-        context
-            .executor()
-            .schedule(() -> disconnectIfStalled(moved), slowReaderMillis(), TimeUnit.MILLISECONDS);
+  /** Drops the rest of a pipeline. The client gets the earlier replies and an error. */
+  void refuseBacklog() {
+    inbox.dropForLackOfMemory();
+    endStall();
+    watchStall(AFTER_REFUSAL);
   }
 
   /** The output stays full for the whole of a large reply, also while the client reads it. */
-  private void disconnectIfStalled(long movedBefore) {
-    if (!context.channel().isActive() || context.channel().isWritable()) {
-      return;
-    }
-    if (output.moved() - movedBefore >= PROGRESS) {
-      watchStall();
-    } else {
-      disconnect(
-          "has not read its replies for %d ms, and %d bytes of its requests are waiting"
-              .formatted(slowReaderMillis(), inbox.parsed() + inbox.unparsed()));
-    }
-  }
-
-  private long slowReaderMillis() {
-    return backend.settings().node().resp().slowReader().toMillis();
+  private void watchStall(Duration period) {
+    long before = output.moved() + inbox.received();
+    Runnable check =
+        () -> {
+          if (!context.channel().isActive() || context.channel().isWritable()) {
+            return;
+          }
+          if (output.moved() + inbox.received() - before >= PROGRESS) {
+            watchStall(backend.settings().node().resp().slowReader());
+          } else {
+            disconnect(
+                "has not read its replies for %d ms, and %d bytes of its requests are waiting"
+                    .formatted(period.toMillis(), inbox.parsed() + inbox.unparsed()));
+          }
+        };
+    stall = context.executor().schedule(check, period.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   void disconnect(String why) {

@@ -125,6 +125,18 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     @Override
+    public void readsNothing() {
+      inbox().readsNothing();
+      resume();
+    }
+
+    @Override
+    public void dropBacklog() {
+      output().refuseBacklog();
+      resume();
+    }
+
+    @Override
     public boolean awaitsSender() {
       return client().stats().waiting().isPresent()
           ? inbox().parsed() + inbox().unparsed() > ClientMemory.SMALL // it may block for ever
@@ -296,7 +308,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return;
       }
       boolean wasPaused = !context.channel().config().isAutoRead();
-      inbox().append(more);
+      inbox().append(more, replies().hasRoom());
       // Netty reads all that a closed socket has left, whether the connection is paused or not.
       if (wasPaused && inbox().isOverdrawn() && client().stats().connection().hasPeerClosed()) {
         inbox().dropForLackOfMemory();
@@ -304,23 +316,22 @@ final class Connection extends ChannelInboundHandlerAdapter {
     } finally {
       more.release();
     }
-    if (!shouldRead(context) && client().stats().waiting().isPresent()) {
+    if (!shouldRead() && client().stats().waiting().isPresent()) {
       output().disconnect("has sent too many requests behind a blocking command");
-    } else if (!shouldRead(context) || !hasMemoryToRead(context)) {
+    } else if (!shouldRead() || !hasMemoryToRead()) {
       context.channel().config().setAutoRead(false);
     }
   }
 
-  private boolean hasMemoryToRead(ChannelHandlerContext context) {
-    return inbox().hasMemoryToRead(context.channel().isWritable(), replies().isBusy());
+  private boolean hasMemoryToRead() {
+    return inbox().hasMemoryToRead(replies().hasRoom(), replies().isBusy());
   }
 
   private void updateReading(ChannelHandlerContext context) {
     context
         .channel()
         .config()
-        .setAutoRead(
-            gracefulClose().dropsInput() || (shouldRead(context) && hasMemoryToRead(context)));
+        .setAutoRead(gracefulClose().dropsInput() || (shouldRead() && hasMemoryToRead()));
   }
 
   /** The answered requests of a Java client have freed their memory. */
@@ -332,8 +343,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   /** Keeps reading from a blocked client, to notice when it disconnects. */
-  private boolean shouldRead(ChannelHandlerContext context) {
-    return inbox().shouldRead(context.channel().isWritable())
+  private boolean shouldRead() {
+    return inbox().shouldRead(replies().hasRoom())
         || (client().stats().waiting().isPresent()
             && (inbox().shouldRead(true) || inbox().shouldRead(false)));
   }
@@ -457,7 +468,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       return Wait.SUSPENDED;
     } else if (replies().isBusy()) {
       return Wait.BATCH_IN_FLIGHT;
-    } else if (!context.channel().isWritable() && context.channel().isActive()) {
+    } else if (!replies().hasRoom() && context.channel().isActive()) {
       return Wait.UNREAD_REPLIES;
     } else if (opened(held).isHeld()) {
       return Wait.OTHER_NODES;

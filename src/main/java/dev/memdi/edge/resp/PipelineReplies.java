@@ -15,6 +15,7 @@ import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.protocol.RequestQueue;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.command.BatchExecution;
 import dev.memdi.routing.command.CommandBatch;
 import io.netty.channel.ChannelHandlerContext;
@@ -122,6 +123,17 @@ final class PipelineReplies {
   /** The maximum number of commands in the next batch. */
   int batchLimit() {
     return batchSize.limit();
+  }
+
+  /**
+   * Whether the next batch may add its replies. Short ones need not wait for a client that reads
+   * late, since they take less memory than their requests.
+   */
+  boolean hasRoom() {
+    return context.channel().isWritable()
+        || (batchSize.hadShortReplies()
+            && client.stats().connection().unsent() > ClientMemory.SMALL // not a mere pause
+            && backend.memory().used() < backend.memory().limit() / 2);
   }
 
   BatchRecord record() {
@@ -262,7 +274,7 @@ final class PipelineReplies {
       pops.fail(waiting);
       return;
     }
-    batchSize.adapt(earlyBytes + out.length());
+    batchSize.adapt(earlyBytes + out.length(), requests);
     earlyBytes = 0;
     out.moveTo(context);
     sendDeferred();

@@ -2,6 +2,9 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
 import dev.memdi.testing.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -14,6 +17,8 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SlowReaderTest {
   private static final String LARGE = "memdi.limits.session-pending-bytes = 32MiB";
+
+  private static final int SWAPS = 4000;
 
   private RespNode started;
 
@@ -31,19 +36,61 @@ class SlowReaderTest {
     started.close();
   }
 
+  /** Far more than the sockets' buffers and {@code session-pending-bytes} take. */
+  private static void writeSwaps(RawRespClient client, String key) {
+    assertThat(client.call("SET", key, page(0))).isEqualTo("+OK");
+    for (int i = 1; i <= SWAPS; i++) {
+      client.send("SET", key, page(i), "GET");
+    }
+  }
+
+  private static String page(int number) {
+    return number + "v".repeat(10_000);
+  }
+
   @Test
   void aClientMayWriteALongPipelineBeforeItReads() {
-    String key = "k".repeat(1000);
-    String value = "v".repeat(1000);
-    int requests = 25_000; // both they and their answers are more than the sockets' buffers take
-    try (RespNode node = started.server(LARGE);
+    try (RespNode node = started.server("");
         RawRespClient client = node.raw(0)) {
-      assertThat(client.call("SET", key, value)).isEqualTo("+OK");
-      client.write(("GET " + key + "\r\n").repeat(requests));
-      for (int i = 0; i < requests; i++) {
-        assertThat(client.read()).isEqualTo(value);
+      writeSwaps(client, "page");
+      for (int i = 0; i < SWAPS; i++) {
+        assertThat(client.read()).isEqualTo(page(i));
       }
       assertThat(client.call("PING")).isEqualTo("+PONG");
+    }
+  }
+
+  @Test
+  void pipelineWithoutFreeMemoryEndsWithAnErrorAfterTheRepliesOfAllThatRan() {
+    Reservation others =
+        MemoryAccount.of(started.cluster().node(0).system()).reserve(Use.PIPELINES);
+    others.set(others.child().limit() - (2 << 20));
+    try (RespNode node = started.server("");
+        RawRespClient client = node.raw(0);
+        RawRespClient other = node.raw(0)) {
+      writeSwaps(client, "refused");
+      int answered = 0;
+      String reply = client.read();
+      for (; reply.equals(page(answered)); reply = client.read()) {
+        answered++;
+      }
+
+      assertThat(reply).startsWith("-ERR the pipeline");
+      assertThat(client.read()).isEqualTo("closed");
+      assertThat(other.call("GET", "refused")).isEqualTo(page(answered));
+    } finally {
+      others.close();
+    }
+  }
+
+  @Test
+  void commandsWithShortRepliesRunBeforeTheClientReads() {
+    try (RespNode node = started.server("");
+        RawRespClient client = node.raw(0);
+        RawRespClient other = node.raw(0)) {
+      client.write("ECHO 123456789\r\n".repeat(600_000) + "SET last done\r\n");
+
+      Await.that("the last command", () -> other.call("GET", "last").equals("done"));
     }
   }
 

@@ -10,6 +10,8 @@ import dev.memdi.memory.Reservation;
 import dev.memdi.memory.Use;
 import dev.memdi.routing.guard.PlainSets;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -19,8 +21,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The input of a client that is not executed yet: parsed requests, then unparsed bytes. Only the
- * connection's thread may use it, except for the methods that return sizes.
+ * The input of a client that is not executed yet: parsed requests, then unparsed bytes, and then
+ * the <i>backlog</i> of a client that sends without reading its replies. Only the connection's
+ * thread may use it, except for the methods that return sizes.
  */
 public final class RequestQueue {
   /** Plain sets are in the heap as input, as a run and as a message. */
@@ -31,11 +34,18 @@ public final class RequestQueue {
    */
   private static final int MIN_WAITING = 1 << 10;
 
+  /** The heap of a piece of the backlog beside its bytes. */
+  private static final int PIECE_BYTES = 32;
+
   /** The requests of a handshake, up to the one that authenticates. */
   private static final int OPENING_REQUESTS = 8;
 
   private static final String TOO_MUCH =
       "ERR the requests of all clients take too much memory: try again later";
+
+  private static final String TOO_LONG =
+      "ERR the pipeline does not fit into this node's free memory, and the rest was not executed:"
+          + " send it in parts, or read replies while sending";
 
   /** Learns of requests when they arrive. A client's first request has the number 1. */
   public interface Listener {
@@ -65,6 +75,9 @@ public final class RequestQueue {
 
   private Deque<WireRequest> queue = new ArrayDeque<>();
   private final InputBuffer unread = new InputBuffer();
+  private Deque<byte[]> backlog = new ArrayDeque<>(0); // one array would be copied to grow
+  private long backlogBytes;
+  private long received;
 
   // sizes in bytes; written by the connection's thread, read by any
   private final AtomicLong waiting = new AtomicLong(); // parsed requests
@@ -85,6 +98,7 @@ public final class RequestQueue {
   private long anonymousRequests;
   private Listener listener = new Listener() {};
   private long removed;
+  private long removedAtStall = -1;
   private int announcedSets; // of the deferred input
   private int announcedBytes;
   private @Nullable PlainSets scanned; // all announced sets, if one scan has found them
@@ -126,11 +140,23 @@ public final class RequestQueue {
 
   /** Adds input; ignores it after a protocol error or after {@link #close}. */
   public void append(ByteBuf more) {
+    append(more, true);
+  }
+
+  /** See {@link #shouldRead} for {@code clientReadsReplies}. */
+  public void append(ByteBuf more, boolean clientReadsReplies) {
     if (protocolError != null || closed) {
       return;
     }
     int arrived = more.readableBytes();
-    unread.append(more);
+    received += arrived;
+    if (extendsBacklog(clientReadsReplies)) {
+      backlog.add(ByteBufUtil.getBytes(more));
+      backlogBytes += arrived;
+      behind = true;
+    } else {
+      unread.append(more);
+    }
     if (behind) {
       countUnparsed();
     } else {
@@ -145,6 +171,19 @@ public final class RequestQueue {
     dropIfAnonymousAndTooMuch();
   }
 
+  private boolean extendsBacklog(boolean clientReadsReplies) {
+    return !backlog.isEmpty() || (!clientReadsReplies && !oneByOne && (behind || isFull()));
+  }
+
+  private long costOfBacklog() {
+    return backlogBytes + (long) PIECE_BYTES * backlog.size();
+  }
+
+  /** The bytes that it has accepted so far. */
+  public long received() {
+    return received;
+  }
+
   /** Strangers get no place in the queue of users, so their input can't wait. */
   private void dropIfAnonymousAndTooMuch() {
     if (ofAnonymous.bytes() > 0 && ofAnonymous.child().refusesAtLimit(ofAnonymous)) {
@@ -154,11 +193,12 @@ public final class RequestQueue {
 
   /** Drops the input that is not parsed yet, and ends the connection after the earlier replies. */
   public void dropForLackOfMemory() {
+    String error = backlog.isEmpty() ? TOO_MUCH : TOO_LONG;
     if (parser.isInArray()) {
-      parser.skip(TOO_MUCH);
+      parser.skip(error);
     }
-    protocolError = TOO_MUCH;
-    unread.clear();
+    protocolError = error;
+    clearInput();
     behind = false;
     deferred = false;
     countUnparsed();
@@ -239,7 +279,7 @@ public final class RequestQueue {
     announcedBytes = 0;
     try {
       oneByOne = isUnauthenticated.getAsBoolean();
-      WireRequest next = pausing ? null : parser.next(unread);
+      WireRequest next = pausing ? null : parseNext();
       if (next != null && queue.isEmpty() && !unread.isEmpty()) {
         queue = new ArrayDeque<>(); // with G1, each addition to an old one costs a memory fence
       }
@@ -251,21 +291,39 @@ public final class RequestQueue {
         pausing = oneByOne;
         anonymousRequests += oneByOne ? 1 : 0;
         addWaiting(next.weight());
-        next = isFull() ? null : parser.next(unread);
+        next = isFull() ? null : parseNext();
       }
     } catch (ProtocolException e) {
-      unread.clear();
+      clearInput();
       protocolError = "ERR Protocol error: " + e.getMessage();
     }
     unread.trim();
-    behind = isFull() && !unread.isEmpty();
+    behind = isFull() && !(unread.isEmpty() && backlog.isEmpty());
     countUnparsed();
+  }
+
+  private @Nullable WireRequest parseNext() throws ProtocolException {
+    WireRequest next = parser.next(unread);
+    while (next == null && !backlog.isEmpty()) {
+      backlogBytes -= backlog.element().length;
+      unread.append(Unpooled.wrappedBuffer(backlog.remove()));
+      backlog = backlog.isEmpty() ? new ArrayDeque<>(0) : backlog; // a deque never shrinks
+      next = parser.next(unread);
+    }
+    return next;
+  }
+
+  private void clearInput() {
+    unread.clear();
+    backlog.clear();
+    backlogBytes = 0;
   }
 
   private void countUnparsed() {
     begun.setOpaque(
         deferred ? unread.length() : parser.parsed()); // deferred input counts as parsed
-    unparsed.setOpaque(deferred ? 0 : unread.length());
+    unparsed.setOpaque(deferred ? 0 : unread.length() + backlogBytes);
+    intake.holdsBacklog(costOfBacklog());
 
     ofListener.setOpaque(listener.bytes());
     countAll();
@@ -294,7 +352,11 @@ public final class RequestQueue {
    * @param isBusy whether a batch is being executed
    */
   public boolean hasMemoryToRead(boolean clientReadsReplies, boolean isBusy) {
-    if (clientReadsReplies && (isBusy || hasWork())) {
+    if (protocolError != null) {
+      return true; // the input is dropped
+    } else if (extendsBacklog(clientReadsReplies)) {
+      return intake.mayExtendBacklog(costOfBacklog());
+    } else if (clientReadsReplies && (isBusy || hasWork())) {
       return intake.mayReadAhead();
     }
     long missing = deferred ? 0 : parser.announced() - parser.parsed() - unread.length();
@@ -396,10 +458,18 @@ public final class RequestQueue {
 
   /**
    * Whether to read more input. Some clients write all their requests before they read replies.
-   * Their input is kept as bytes, up to a limit; otherwise both sides would wait forever.
+   * Their input is kept as bytes; otherwise both sides would wait forever. Only a client that
+   * {@link #readsNothing} may exceed the limit for that.
    */
   public boolean shouldRead(boolean clientReadsReplies) {
-    return (clientReadsReplies || pausing) ? !behind && !isFull() : unread.length() < maxUnparsed;
+    return (clientReadsReplies || pausing)
+        ? !behind && !isFull()
+        : unparsed() < maxUnparsed || (removed == removedAtStall && !backlog.isEmpty());
+  }
+
+  /** The client has stopped reading. That holds until its next request is executed. */
+  public void readsNothing() {
+    removedAtStall = removed;
   }
 
   /** Whether few enough requests wait to resume reading. */
@@ -418,7 +488,7 @@ public final class RequestQueue {
     deferred = false;
     queue.clear();
     waiting.setOpaque(0);
-    unread.clear();
+    clearInput();
     behind = false; // later input is read and dropped
     countUnparsed();
     intake.close();

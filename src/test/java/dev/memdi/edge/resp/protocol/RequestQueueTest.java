@@ -13,9 +13,15 @@ import dev.memdi.memory.Reservation;
 import dev.memdi.memory.Use;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RequestQueueTest {
   private static final Settings SETTINGS =
@@ -185,7 +191,8 @@ class RequestQueueTest {
 
   @Test
   void slowReadersShareTheMemoryForUnparsedInput() {
-    Reservation others = Accounts.fill(account, Use.REQUESTS);
+    Reservation others = account.reserve(Use.PIPELINES);
+    others.set(others.child().limit());
     inbox.append(pings(1000));
     assertThat(inbox.hasMemoryToRead(false, false)).isFalse();
 
@@ -219,10 +226,46 @@ class RequestQueueTest {
                 .withFallback(ConfigFactory.load()));
     RequestQueue slow = connection(small, false);
 
-    slow.append(pings(1000));
+    slow.append(pings(1000), false);
     assertThat(slow.shouldRead(false)).isTrue();
-    slow.append(pings(1000));
+    slow.append(pings(1000), false);
     assertThat(slow.shouldRead(false)).isFalse();
+
+    slow.readsNothing();
+    assertThat(slow.shouldRead(false)).isTrue();
+    slow.removeFirst();
+    assertThat(slow.shouldRead(false)).as("it reads again").isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5})
+  void backlogKeepsTheOrderOfRequestsInAnySplit(long seed) {
+    Random random = new Random(seed);
+    List<String> values =
+        IntStream.range(0, 300).mapToObj(i -> i + "v".repeat(random.nextInt(3000))).toList();
+    ByteBuf input = Unpooled.buffer();
+    for (String value : values) {
+      input.writeCharSequence(
+          "*2\r\n$4\r\nECHO\r\n$%d\r\n%s\r\n".formatted(value.length(), value), US_ASCII);
+    }
+    List<String> taken = new ArrayList<>();
+    long mostInBacklog = 0;
+
+    while (input.isReadable() || inbox.hasRequest()) {
+      if (input.isReadable() && random.nextInt(3) > 0) {
+        int size = Math.min(input.readableBytes(), 1 + random.nextInt(4000));
+        inbox.append(input.readSlice(size), random.nextBoolean());
+      } else if (inbox.hasRequest()) {
+        taken.add(inbox.first().words().get(1).utf8());
+        inbox.removeFirst();
+        inbox.executed(0);
+      }
+      mostInBacklog = Math.max(mostInBacklog, held(Use.PIPELINES));
+    }
+
+    assertThat(taken).isEqualTo(values);
+    assertThat(mostInBacklog).isGreaterThan(100_000);
+    assertThat(held(Use.PIPELINES) + held(Use.REQUESTS)).isZero();
   }
 
   @Test
