@@ -127,6 +127,12 @@ class RollingUpgradeIT {
       redis.mset("{a}from", "1", "{b}to", "2");
       redis.rename("{a}from", "{b}to");
       assertThat(redis.mget("{a}from", "{b}to")).containsExactly(null, "1");
+      redis.clientNoTouchOn();
+      String copy = "return redis.call('SET', '{a}from', redis.call('GET', '{b}to'))";
+      assertThat(redis.eval(copy)).isEqualTo("OK");
+      assertThat(redis.strlen("{a}from")).isOne();
+      redis.clientNoTouchOff();
+      assertThat(redis.eval(copy)).isEqualTo("OK");
     }
     String file = cluster.logs().resolve("upgrade.backup").toString();
     for (Node asked : List.of(node, cluster.nodes().getLast())) {

@@ -12,6 +12,7 @@ import java.util.List;
  * @param epochMillis the Unix time at which the command arrived
  * @param seed for random choices
  * @param level the {@linkplain ClusterView.Node#level feature level} whose behaviour it has
+ * @param touches false under {@code CLIENT NO-TOUCH}, which needs feature level 12
  */
 public record CommandCall(
     List<Bytes> words,
@@ -19,7 +20,8 @@ public record CommandCall(
     int database,
     long epochMillis,
     long seed,
-    int level) {
+    int level,
+    boolean touches) {
   public CommandCall {
     words = List.copyOf(words);
     keyPositions = List.copyOf(keyPositions);
@@ -36,6 +38,22 @@ public record CommandCall(
     if (database < 0 || database >= Database.COUNT) {
       throw new IllegalArgumentException("there is no database " + database);
     }
+  }
+
+  /** A command that counts as a use of its keys. */
+  public CommandCall(
+      List<Bytes> words,
+      List<Integer> keyPositions,
+      int database,
+      long epochMillis,
+      long seed,
+      int level) {
+    this(words, keyPositions, database, epochMillis, seed, level, true);
+  }
+
+  @Internal
+  public CommandCall withoutTouch() {
+    return new CommandCall(words, keyPositions, database, epochMillis, seed, level, false);
   }
 
   /** The argument at that position as a key. */

@@ -54,6 +54,7 @@ public sealed interface Step {
    * @param reportsReads whether to return {@link Result.Many} of two replies: that of the script,
    *     and an array of the stored keys that it has read, or a null if they are too many
    * @param lacksReplicas whether its writes fail, because of {@code min-replicas-to-write}
+   * @param touches false under {@code CLIENT NO-TOUCH}, which needs feature level 12
    */
   record Script(
       List<Bytes> words,
@@ -63,7 +64,8 @@ public sealed interface Step {
       long seed,
       Allowed allowed,
       boolean reportsReads,
-      boolean lacksReplicas)
+      boolean lacksReplicas,
+      boolean touches)
       implements Step {
     /**
      * The prefixes of the keys and channels that a script may use, in each database alike.
@@ -96,17 +98,37 @@ public sealed interface Step {
       this(words, keys, database, epochMillis, seed, Allowed.ALL, false, false);
     }
 
+    public Script(
+        List<Bytes> words,
+        List<Key> keys,
+        int database,
+        long epochMillis,
+        long seed,
+        Allowed allowed,
+        boolean reportsReads,
+        boolean lacksReplicas) {
+      this(words, keys, database, epochMillis, seed, allowed, reportsReads, lacksReplicas, true);
+    }
+
     public Script with(Allowed other) {
       return new Script(
-          words, keys, database, epochMillis, seed, other, reportsReads, lacksReplicas);
+          words, keys, database, epochMillis, seed, other, reportsReads, lacksReplicas, touches);
     }
 
     public Script reportingReads() {
-      return new Script(words, keys, database, epochMillis, seed, allowed, true, lacksReplicas);
+      return new Script(
+          words, keys, database, epochMillis, seed, allowed, true, lacksReplicas, touches);
     }
 
     public Script lackingReplicas() {
-      return new Script(words, keys, database, epochMillis, seed, allowed, reportsReads, true);
+      return new Script(
+          words, keys, database, epochMillis, seed, allowed, reportsReads, true, touches);
+    }
+
+    @Internal
+    public Script withoutTouch() {
+      return new Script(
+          words, keys, database, epochMillis, seed, allowed, reportsReads, lacksReplicas, false);
     }
   }
 

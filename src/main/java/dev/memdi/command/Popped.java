@@ -221,7 +221,13 @@ public record Popped(CommandCall push, long deadline) {
 
   private static CommandCall with(CommandCall call, long seed, int level) {
     return new CommandCall(
-        call.words(), call.keyPositions(), call.database(), call.epochMillis(), seed, level);
+        call.words(),
+        call.keyPositions(),
+        call.database(),
+        call.epochMillis(),
+        seed,
+        level,
+        call.touches());
   }
 
   public long ticket() {

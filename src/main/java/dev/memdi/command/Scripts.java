@@ -17,6 +17,11 @@ public interface Scripts {
    */
   Outcome run(Step.Script script, ScriptKeys keys);
 
+  /** The feature level of the cluster, or a lower one. */
+  default int level() {
+    return 0;
+  }
+
   /** Whether scripts must pause, since they publish faster than other nodes receive. */
   default boolean publishTooFast() {
     return false;

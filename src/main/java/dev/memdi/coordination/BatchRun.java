@@ -8,6 +8,7 @@ import dev.memdi.api.RefusalKind;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.MessageCopies;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.store.BatchExecutor;
 import dev.memdi.store.transaction.BatchAnswer;
 import dev.memdi.store.transaction.CommitRules;
@@ -101,6 +102,7 @@ final class BatchRun implements MergedTable.Shards {
         execute(request);
       }
     }
+    counts().add(table.counting(context.host().lookups()));
     return answered;
   }
 
@@ -446,6 +448,10 @@ final class BatchRun implements MergedTable.Shards {
                   writes.getOrDefault(shard, List.of()),
                   Optional.empty(),
                   table.flushed())
+              .with(
+                  Feature.KEY_USES.isIn(context.scripts().level())
+                      ? table.furtherUses(shard)
+                      : Map.of())
               .toBytes());
     }
     return effects;

@@ -32,6 +32,7 @@ final class ReadCheck {
   private final List<BatchAnswer> answers = new ArrayList<>();
   private final List<Runnable> counts;
   private final Map<Key, Long> revisions;
+  private final Map<Key, Integer> uses;
   private final KeyAccesses accesses;
   private final long shardTime;
   private final boolean isLong;
@@ -45,6 +46,7 @@ final class ReadCheck {
     this.luaSteps = run.luaSteps();
     this.counts = run.counts();
     this.revisions = run.table().revisions().getOrDefault(context.home(), Map.of());
+    this.uses = run.table().furtherUses(context.home());
     this.shardTime = run.shardTime(context.home());
     this.isLong = run.isLong();
     this.answerBytes = run.bytes();
@@ -131,11 +133,7 @@ final class ReadCheck {
   }
 
   private void answer(Map<WaitingExec, Outcome> outcomes) {
-    revisions.forEach((key, revision) -> {
-      if (revision != 0) {
-        accesses.touch(key, shardTime);
-      }
-    });
+    uses.forEach((key, times) -> accesses.touch(key, times, shardTime));
     counts.forEach(Runnable::run);
     context.host().count(CoordinatorEvent.BATCH, 1);
     context.host().count(CoordinatorEvent.REQUEST, outcomes.size());

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Caches a shard's answers to the {@link ShardQuestion}s of one batch. Access statistics of keys
- * are kept across reruns, because the batch's own lock counts as an access.
+ * Caches a shard's answers to the {@link ShardQuestion}s of one batch. Those on the use of keys are
+ * kept across reruns, which then need no further fetch.
  */
 final class ShardAnswers {
   private static final int MAX_QUERY_BYTES = 1 << 20;

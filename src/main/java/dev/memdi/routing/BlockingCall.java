@@ -243,7 +243,8 @@ public final class BlockingCall {
             first.database(),
             epochMillis,
             first.seed(),
-            first.level());
+            first.level(),
+            first.touches());
     return new Request(
         operation(again), request.ack(), Consistency.LINEARIZABLE, request.timeout());
   }

@@ -11,6 +11,7 @@ import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Request;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CollectionCall;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +41,7 @@ public final class FeatureCheck {
   /** The highest feature level of the commands in an operation; 0 if it has none. */
   private static int levelOf(Operation operation) {
     return switch (operation) {
-      case Operation.Call(CommandCall call) -> call.level();
+      case Operation.Call(CommandCall call) -> levelOf(call);
       case Operation.Exec exec -> levelOf(exec.steps());
       case Operation.ReadEach each -> highest(each.reads(), FeatureCheck::levelOf);
       case Operation.Steps all -> highest(all.steps(), FeatureCheck::levelOf);
@@ -50,10 +51,15 @@ public final class FeatureCheck {
 
   private static int levelOf(Step step) {
     return switch (step) {
-      case Step.Call call -> call.call().level();
+      case Step.Call call -> levelOf(call.call());
+      case Step.Script script when !script.touches() -> Feature.KEY_USES.level();
       case Step.Inspect inspect -> levelOf(inspect.read());
       default -> 0;
     };
+  }
+
+  private static int levelOf(CommandCall call) {
+    return call.touches() ? call.level() : Math.max(call.level(), Feature.KEY_USES.level());
   }
 
   private static <T> int highest(List<T> parts, ToIntFunction<T> levelOf) {

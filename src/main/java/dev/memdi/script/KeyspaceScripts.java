@@ -77,6 +77,11 @@ public final class KeyspaceScripts implements Scripts {
   }
 
   @Override
+  public int level() {
+    return lua.host.level();
+  }
+
+  @Override
   public boolean publishTooFast() {
     return lua.host.publishesTooFast();
   }

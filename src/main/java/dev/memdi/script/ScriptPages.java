@@ -12,7 +12,7 @@ import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.StepAnswers;
-import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.key.KeyCommands;
 import dev.memdi.command.scan.Cursors;
 import dev.memdi.command.scan.ElementScan;
 import dev.memdi.command.scan.Glob;
@@ -154,9 +154,8 @@ final class ScriptPages implements KeyPages {
   @Override
   public String typeOf(Result.Entry entry) {
     run.lua.step(50);
-    List<Bytes> arguments = List.of(Bytes.utf8("type"), Database.name(entry.key()));
-    Step type = DataCommands.of(arguments).step(arguments, run.database, run.epochMillis, 0);
-    return ((ReplyValue.Simple) run.step(type).replied(0)).line();
+    Result result = run.step(new Step.Peek(entry.key())).result(0);
+    return result instanceof Result.Found found ? KeyCommands.typeOf(found.value()) : "none";
   }
 
   @Override

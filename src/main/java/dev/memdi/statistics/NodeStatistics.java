@@ -168,6 +168,11 @@ public final class NodeStatistics implements Extension {
 
   void add(Protocol protocol, long nanos, int requests, int found, int missed) {
     Objects.requireNonNull(latencies.get(protocol)).add(nanos, requests);
+    lookedUp(found, missed);
+  }
+
+  /** Counts hits and misses, on any thread. */
+  public void lookedUp(long found, long missed) {
     if (found > 0) {
       hits.add(found);
     }
@@ -190,7 +195,7 @@ public final class NodeStatistics implements Extension {
 
       @Override
       public void submit(Submission submission) {
-        router.submit(counting(protocol, submission));
+        router.submit(counting(protocol, submission, router.hasLeaders()));
       }
 
       @Override
@@ -200,11 +205,11 @@ public final class NodeStatistics implements Extension {
     };
   }
 
-  private Submission counting(Protocol protocol, Submission submission) {
+  private Submission counting(Protocol protocol, Submission submission, boolean hasLeaders) {
     RequestTally tally = new RequestTally(this, protocol);
     tally.close(); // so the request counts before its client has the answer
     return submission.onOutcome(outcome -> {
-      tally.answered(submission.operation(), outcome);
+      tally.answered(submission.operation(), outcome, hasLeaders);
       submission.complete(outcome);
     });
   }

@@ -2,7 +2,7 @@ package dev.memdi.statistics;
 
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
-import dev.memdi.api.ReplyValue;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Result;
 import dev.memdi.statistics.NodeStatistics.Protocol;
 import org.jspecify.annotations.Nullable;
@@ -32,15 +32,17 @@ public final class RequestTally {
 
   /** Counts a request on any thread. After {@link #close}, it is timed by itself. */
   @SuppressWarnings("ReferenceEquality") // threads
-  public void answered(Operation operation, Outcome outcome) {
+  public void answered(Operation operation, Outcome outcome, boolean hasLeaders) {
     if (owner != Thread.currentThread()) {
       RequestTally late = new RequestTally(node, protocol, began);
-      late.answered(operation, outcome);
+      late.answered(operation, outcome, hasLeaders);
       late.close();
       return;
     }
     requests++;
-    if (operation instanceof Operation.Read) {
+    if (operation instanceof Operation.Read
+        && !(operation instanceof Operation.Call)
+        && !(operation instanceof Operation.Elements && hasLeaders)) { // their shards count these
       read(outcome);
     }
   }
@@ -49,6 +51,8 @@ public final class RequestTally {
   public void read(Outcome outcome) {
     if (outcome instanceof Outcome.Done done) {
       read(done.result());
+    } else if (outcome.isRefusedAs(RefusalKind.WRONG_TYPE)) {
+      hits++;
     }
   }
 
@@ -62,18 +66,15 @@ public final class RequestTally {
 
   private void readOther(Result result) {
     switch (result) {
-      case Result.Missing _, Result.Replied(ReplyValue.Null _) -> misses++;
+      case Result.Missing _ -> misses++;
       case Result.Many many -> many.results().forEach(this::read);
       case Result.Versions versions -> count(!versions.versions().isEmpty());
       case Result.Elements elements -> count(!elements.elements().isEmpty());
-      case Result.Replied(ReplyValue.Aggregate aggregate) -> count(!aggregate.items().isEmpty());
-      case Result.Replied(ReplyValue.Bulk _), Result.Replied(ReplyValue.Real _) -> hits++;
       default -> {}
     }
   }
 
-  /** Counts one hit or miss. */
-  public void count(boolean found) {
+  private void count(boolean found) {
     hits += found ? 1 : 0;
     misses += found ? 0 : 1;
   }

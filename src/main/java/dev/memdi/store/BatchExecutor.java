@@ -236,6 +236,7 @@ public final class BatchExecutor {
   private final class KeysOfScript implements ScriptKeys {
     private final int changesBefore;
     private final List<Key> declared;
+    private final boolean touches;
     private final long heldBefore = isTransaction ? 0 : BatchExecutor.this.held();
     private long micros; // 0 until the script asks
     private final Map<Key, Integer> latestChanges = new HashMap<>();
@@ -244,6 +245,7 @@ public final class BatchExecutor {
     KeysOfScript(int changesBefore, Step.Script script) {
       this.changesBefore = changesBefore;
       this.declared = script.keys();
+      this.touches = script.touches();
       this.recorder = script.reportsReads() ? new ScriptRecorder(script) : null;
     }
 
@@ -272,7 +274,7 @@ public final class BatchExecutor {
         recorder.step(step);
       }
       int before = executor.transaction().size();
-      Outcome outcome = checked(executor.steps().stepOfScript(step, needsMemory));
+      Outcome outcome = checked(executor.steps().stepOfScript(step, needsMemory, touches));
       if (before - changesBefore >= FEW_CHANGES && executor.transaction().size() > before) {
         if (latestChanges.size() > MAX_MERGED_KEYS) {
           latestChanges.clear();

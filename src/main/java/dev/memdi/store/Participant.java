@@ -101,6 +101,7 @@ final class Participant {
       StateMachine.OutcomeListener outcomes) {
     transaction.begin(WriteBounds.WIDEST, index, stamp);
     transaction.noteCommands();
+    transaction.setTouches(false); // only effects are uses, and no lock or check
     CommitMessage message = TransactionCodec.readMessage(write.message());
     Optional<ShardEffects> effects = message.ownEffects().map(ShardEffects::read);
     CommitReply reply =
@@ -297,7 +298,9 @@ final class Participant {
     }
     for (int i = 0, at = sets.start(); i < keys.size(); i++, at = sets.next(at)) {
       StoredValue cell = StoredValue.of(sets, at, transaction.revision().index());
+      transaction.setTouches(true);
       var _ = transaction.put(keys.get(i), cell, Causes.SET);
+      transaction.endStep();
     }
   }
 
@@ -336,8 +339,13 @@ final class Participant {
       for (ShardEffects.ElementWrite element : write.elements()) {
         apply(element, Bytes.wrap(Elements.prefix(stored.number())));
       }
+      transaction.setTouches(effects.furtherUses().getOrDefault(key, 0) >= 0);
       var _ = transaction.put(key, stored, stored.deadline(), write.causes());
     }
+    transaction.endStep();
+    effects
+        .furtherUses()
+        .forEach((key, times) -> transaction.accesses().touch(key, times, transaction.stamp()));
   }
 
   private ShardEffects.KeyWrite withNumberOfHolder(ShardEffects.KeyWrite write) {

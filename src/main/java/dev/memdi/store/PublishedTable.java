@@ -142,7 +142,7 @@ public final class PublishedTable {
       } catch (LoopBudget.Exceeded e) {
         return null;
       }
-      if (result != null && accesses.isOn()) {
+      if (result != null) {
         accesses.read(read, result, table.keys(), shardTime);
       }
       return result == null ? null : TableReader.outcome(result, assurance);

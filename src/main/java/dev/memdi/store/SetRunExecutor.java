@@ -46,6 +46,7 @@ record SetRunExecutor(Table table, WriteExecutor writes) {
       transaction.begin(bounds, revision, stamp);
       for (; set < cells.length && cells[set].revision() == revision; set++) {
         transaction.stored(keys.get(set), replaced[set], cells[set], Causes.SET);
+        transaction.endStep();
       }
       transaction.publish();
     }

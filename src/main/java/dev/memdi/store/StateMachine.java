@@ -319,7 +319,7 @@ public final class StateMachine implements WaitedKeys.Source {
   }
 
   /** The use of keys. It is not replicated, so no write may depend on it. */
-  KeyAccesses accesses() {
+  public KeyAccesses accesses() {
     return executor.transaction().accesses();
   }
 
@@ -430,9 +430,7 @@ public final class StateMachine implements WaitedKeys.Source {
       return resharding.answerQuery(appliedIndex, Math.max(shardTime, stamp));
     }
     Result result = reader.read(read, shardTime, pageBytes, answerBytes, allowed);
-    if (accesses().isOn()) {
-      accesses().read(read, result, table.keys(), shardTime);
-    }
+    accesses().read(read, result, table.keys(), shardTime);
     return result;
   }
 

@@ -85,12 +85,14 @@ final class StepExecutor {
       }
       int before = transaction.size();
       long writtenBefore = transaction.memory().written();
+      transaction.beginStep(step, true);
       Result result =
           switch (checkCapacity(step, transaction.bounded(step(step, answered)), before)) {
             case Outcome.Done done -> done.result();
             case Outcome.Refused refused -> new Result.Failed(refused.refusal());
             case Outcome.Unknown unknown -> throw new IllegalStateException(unknown.why());
           };
+      transaction.endStep();
       if (result instanceof Result.Failed(Refusal.TooLarge excess)
           && excess.kind() == RefusalKind.LARGE_MEMORY) {
         long limit = transaction.memory().limit();
@@ -218,9 +220,11 @@ final class StepExecutor {
   }
 
   /** Executes a step for a script, all or nothing. */
-  Outcome stepOfScript(Step step, boolean needsMemory) {
+  Outcome stepOfScript(Step step, boolean needsMemory, boolean touches) {
     int before = transaction.size();
+    transaction.beginStep(step, touches);
     Outcome outcome = stepOfCall(step, 0);
+    transaction.endStep();
     if (needsMemory && checkCapacity(step, outcome, before) instanceof Outcome.Refused refused) {
       transaction.undoDownTo(before);
       return refused;

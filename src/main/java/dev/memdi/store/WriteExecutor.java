@@ -109,6 +109,7 @@ final class WriteExecutor {
    */
   void expire(long until, long atIndex, Predicate<Key> locked) {
     transaction.begin(WriteBounds.WIDEST, atIndex, until);
+    transaction.setTouches(false);
     List<Key> due = table.due(until, MAX_EXPIRED_AT_ONCE);
     int fieldsLeft = MAX_EXPIRED_AT_ONCE;
     for (int i = 0; i < due.size(); i++) {
@@ -184,7 +185,9 @@ final class WriteExecutor {
     boolean blind =
         set.condition() instanceof Condition.Always && !(set.expiry() instanceof Expiry.Keep);
     StoredValue old =
-        blind ? null : table.get(set.key()); // the most frequent write does not need the old value
+        blind
+            ? null
+            : transaction.get(set.key()); // the most frequent write does not need the old value
     if (!blind && !transaction.holds(set.condition(), old)) {
       return WriteTransaction.conditionFailed(set.key(), old);
     }
@@ -202,7 +205,7 @@ final class WriteExecutor {
   }
 
   private Outcome delete(Key key, Condition condition) {
-    StoredValue before = table.get(key);
+    StoredValue before = transaction.get(key);
     if (!transaction.holds(condition, before)) {
       return WriteTransaction.conditionFailed(key, before);
     }
@@ -213,7 +216,7 @@ final class WriteExecutor {
   }
 
   private Outcome increment(Key key, long delta) {
-    StoredValue before = table.get(key);
+    StoredValue before = transaction.get(key);
     if (before != null && before.isCollection()) {
       return CollectionExecutor.wrongType(key, before);
     }
@@ -225,7 +228,7 @@ final class WriteExecutor {
   }
 
   private Outcome append(Key key, Bytes suffix) {
-    StoredValue before = table.get(key);
+    StoredValue before = transaction.get(key);
     if (before != null && before.isCollection()) {
       return CollectionExecutor.wrongType(key, before);
     }

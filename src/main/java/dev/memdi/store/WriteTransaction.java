@@ -15,6 +15,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.command.registry.KeyLookups;
 import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.store.transaction.MergedTable;
 import dev.memdi.table.BPlusTree;
@@ -51,7 +52,8 @@ final class WriteTransaction {
 
   private final LoopBudget budget = new LoopBudget();
   private final KeyAccesses accesses = new KeyAccesses();
-  private final List<Key> used = new ArrayList<>(); // only while accesses are recorded
+  private final List<Key> used = new ArrayList<>(); // by the current step
+  private boolean touches = true; // whether that step is a use; the creation of a key always is
   private final List<Runnable> givenUses = new ArrayList<>(); // they override this write's access
   private WriteBounds bounds = WriteBounds.WIDEST;
   private long index;
@@ -195,7 +197,10 @@ final class WriteTransaction {
   @Nullable StoredValue get(Key key) {
     Change last = lastChangeIfOf(key);
     StoredValue stored = last == null ? table.get(key) : last.after;
-    if (stored != null && accesses.isOn() && stored.revision() != index && !isLastUsed(key)) {
+    if (stored != null
+        && touches
+        && (countsChanges() || (accesses.isOn() && stored.revision() != index))
+        && !isLastUsed(key)) {
       used.add(key);
     }
     return stored;
@@ -203,11 +208,16 @@ final class WriteTransaction {
 
   /** Like {@link #get}, for a check that does not count as a use of the key. */
   @Nullable StoredValue peek(Key key) {
-    return merged == null ? table.get(key) : merged.peek(key);
+    return table.get(key);
   }
 
   private boolean isLastUsed(Key key) {
     return !used.isEmpty() && used.getLast().equals(key);
+  }
+
+  /** If not, the revision of a changed key tells its time. */
+  private boolean countsChanges() {
+    return merged != null || accesses.recordsWrites();
   }
 
   /** Pipelines often change one collection many times. A merged table must see each use. */
@@ -230,17 +240,34 @@ final class WriteTransaction {
     return accesses;
   }
 
-  /** A write counts once for each key that it has read or changed. */
-  private void recordAccesses() {
-    if (accesses.recordsWrites()) {
-      changes.forEach(change -> used.add(change.key));
-    } else {
-      accesses.wrote(index, stamp);
+  /** Counts the hits and misses of a step. See {@link KeyLookups#touches} for {@code ofClient}. */
+  void beginStep(Step step, boolean ofClient) {
+    if (merged != null || accesses.isOn()) {
+      touches = KeyLookups.touches(step, ofClient);
+      for (Key key : KeyLookups.counted(step)) {
+        (merged != null ? merged : accesses.counter).lookedUp(key, peek(key) != null);
+      }
     }
+  }
+
+  /** Whether what follows counts as a use, until {@link #endStep}. */
+  void setTouches(boolean isUse) {
+    touches = isUse;
+  }
+
+  /** A step counts once for each key that it has read or changed. */
+  void endStep() {
     if (!used.isEmpty()) {
       (used.size() == 1 ? used : new LinkedHashSet<>(used))
-          .forEach(key -> accesses.touch(key, stamp));
+          .forEach(merged == null ? key -> accesses.touch(key, stamp) : merged::used);
       used.clear();
+    }
+    touches = true;
+  }
+
+  private void recordAccesses() {
+    if (!accesses.recordsWrites()) {
+      accesses.wrote(index, stamp);
     }
     for (int i = 0; twice && i < changes.size(); i++) { // each removal sets it
       Change change = changes.get(i);
@@ -294,8 +321,14 @@ final class WriteTransaction {
   void stored(Key key, @Nullable StoredValue before, StoredValue after, List<Cause> causes) {
     twice |= before != null && before.revision() == index;
     memory.hold(CommandMemory.CHANGED_KEY + key.bytes().length());
-    if (isLastUsed(key)) {
+    if (countsChanges()) {
+      if ((touches || before == null) && !isLastUsed(key)) {
+        used.add(key);
+      }
+    } else if (isLastUsed(key)) {
       used.removeLast(); // the change stands for it
+    } else if (!touches && before != null && before.revision() != index) {
+      accesses.keepIdleTime(key, before.revision(), index, stamp);
     }
     changes.add(new Change(key, before, after, causes));
   }
@@ -411,6 +444,8 @@ final class WriteTransaction {
       Change change = changes.removeLast();
       if (change.before == null) {
         table.remove(change.key);
+        endStep(); // only a key that exists may have a record
+        accesses.forget(change.key);
       } else {
         table.put(change.key.bytes().array(), change.before);
       }
@@ -425,6 +460,7 @@ final class WriteTransaction {
    */
   void publish() {
     budget.spent(changes.size());
+    endStep();
     if (accesses.isOn()) {
       recordAccesses();
     }

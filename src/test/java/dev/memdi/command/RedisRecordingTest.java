@@ -2,6 +2,8 @@ package dev.memdi.command;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.memdi.edge.resp.KeyUseTrial;
+import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.edge.resp.dispatch.RedisServer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -21,6 +23,14 @@ class RedisRecordingTest {
       for (RandomComparison type : RandomComparison.all().toList()) {
         type.play(type.needsRedis8() ? redis8::raw : redis::raw).recordOrCheck();
       }
+    }
+  }
+
+  @Test
+  void redisCountsUsesAsRecorded(@TempDir Path directory) throws Exception {
+    try (RedisServer redis = RedisServer.start8(directory);
+        RawRespClient client = redis.raw()) {
+      KeyUseTrial.ofRedis(client).recordOrCheck();
     }
   }
 }

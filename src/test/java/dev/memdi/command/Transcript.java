@@ -88,7 +88,7 @@ public final class Transcript {
   }
 
   /** The recorded lines. */
-  List<String> recorded() throws IOException {
+  public List<String> recorded() throws IOException {
     assertThat(file)
         .as("to record it, run RedisRecordingTest with -Dreplies.rewrite=true")
         .exists();

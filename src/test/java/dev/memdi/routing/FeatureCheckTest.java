@@ -53,6 +53,16 @@ class FeatureCheckTest {
   }
 
   @Test
+  void noTouchNeedsItsFeatureLevel() {
+    Step script = new Step.Script(List.of(Bytes.utf8("EVAL")), List.of(), 0, 0, 0).withoutTouch();
+    var get = new Operation.Call(call("GET k", 11).call().withoutTouch());
+
+    assertThat(List.of(get, steps(script)))
+        .allMatch(operation -> FeatureCheck.ofLevel(11, operation).isPresent())
+        .allMatch(operation -> FeatureCheck.ofLevel(12, operation).isEmpty());
+  }
+
+  @Test
   void commandsScriptsAndRestoredPartsNeedLeaders() {
     Step.Call get = call("GET k", 11);
     Step restore =

@@ -33,11 +33,14 @@ final class CallCodec {
   /** Protects the stack from malformed bytes. */
   private static final int DEEPEST = ReplyValue.DEEPEST;
 
+  /** It is added to the database, so that other commands keep their released bytes. */
+  private static final int NO_TOUCH = Database.COUNT;
+
   private CallCodec() {}
 
   static void write(CommandCall call, ByteWriter out) {
     out.putVarint(call.level());
-    out.putVarint(call.database());
+    out.putVarint(call.database() + (call.touches() ? 0 : NO_TOUCH));
     out.putSigned(call.epochMillis());
     out.putLong(call.seed());
     putArguments(call.words(), out);
@@ -58,13 +61,14 @@ final class CallCodec {
    */
   static CommandCall read(ByteReader in, @Nullable CommandCall before) {
     int level = (int) in.takeUpTo(ClusterView.Node.LATEST, "the feature level of a command");
-    int database = (int) in.takeUpTo(Database.COUNT - 1, "a database");
+    int database = (int) in.takeUpTo(NO_TOUCH + Database.COUNT - 1, "a database");
     long epochMillis = in.takeSigned();
     long seed = in.takeLong();
     List<Bytes> arguments = before == null ? takeArguments(in) : takeArguments(in, before.words());
     List<Integer> positions = takePositions(in, arguments.size());
     try {
-      return new CommandCall(arguments, positions, database, epochMillis, seed, level);
+      return new CommandCall(
+          arguments, positions, database % NO_TOUCH, epochMillis, seed, level, database < NO_TOUCH);
     } catch (IllegalArgumentException e) {
       throw new MalformedBytesException("an invalid command: " + e.getMessage());
     }
@@ -76,7 +80,7 @@ final class CallCodec {
     for (Key key : script.keys()) {
       out.putBytes(key.bytes());
     }
-    out.putVarint(script.database());
+    out.putVarint(script.database() + (script.touches() ? 0 : NO_TOUCH));
     out.putSigned(script.epochMillis());
     out.putLong(script.seed());
     Step.Script.Allowed allowed = script.allowed();
@@ -92,10 +96,13 @@ final class CallCodec {
   }
 
   static Step.Script readScript(ByteReader in) {
+    List<Bytes> words = takeArguments(in);
+    List<Key> keys = in.takeList("keys", DecodeBudget.STRING, () -> new Key(in.takeBytes()));
+    int database = (int) in.takeUpTo(NO_TOUCH + Database.COUNT - 1, "a database");
     return new Step.Script(
-        takeArguments(in),
-        in.takeList("keys", DecodeBudget.STRING, () -> new Key(in.takeBytes())),
-        (int) in.takeUpTo(Database.COUNT - 1, "a database"),
+        words,
+        keys,
+        database % NO_TOUCH,
         in.takeSigned(),
         in.takeLong(),
         in.takeBoolean()
@@ -103,7 +110,8 @@ final class CallCodec {
             : new Step.Script.Allowed(
                 takeArguments(in), takeArguments(in), takeArguments(in), in.takeText()),
         in.takeUpTo(1, "whether a script reports its reads") == 1,
-        in.takeUpTo(1, "whether a script lacks replicas") == 1);
+        in.takeUpTo(1, "whether a script lacks replicas") == 1,
+        database < NO_TOUCH);
   }
 
   /** Throws if the reply is too deep, so that no log gets an entry that can't be read. */

@@ -34,7 +34,10 @@ public enum Feature {
   /** {@code XREADGROUP … CLAIM} indexes its group, and reports when an entry becomes idle. */
   DELIVERY_INDEX(12),
   /** A replica can be polled for keyspace notifications, in which a flush causes no gap. */
-  NOTIFICATION_POLLS(12);
+  NOTIFICATION_POLLS(12),
+
+  /** Commands and scripts may leave their keys untouched, and effects carry the uses of keys. */
+  KEY_USES(12);
 
   private final int level;
 

@@ -368,7 +368,8 @@ final class CommandPipeline {
       List<Supplier<Reply>> waiting) {
     boolean coordinated =
         batch.extendsLastRead(keyed.steps())
-            || (!command.keys().isOneKey() && needsCoordinator(keyed.steps(), batch.router()));
+            || ((!command.keys().isOneKey() || keyed.steps().getFirst() instanceof Step.Script)
+                && needsCoordinator(keyed.steps(), batch.router()));
     StepAnswers direct =
         waiting.isEmpty() && !coordinated ? glance(keyed.steps(), batch, glances) : null;
     if (direct != null) {

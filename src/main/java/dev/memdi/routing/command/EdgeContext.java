@@ -22,13 +22,21 @@ import java.util.List;
 public interface EdgeContext extends CommandContext {
   Router router();
 
+  /** False under {@code CLIENT NO-TOUCH}. Steps can't tell that, so the arguments are sent. */
+  default boolean touches() {
+    return true;
+  }
+
   /**
    * The steps of a command in this keyspace, and its reply. Throws {@link CommandException}. The
    * caller has checked the number of arguments.
    */
   default StepPlan plan(DataCommand command, List<Bytes> arguments) {
     if (command.action() instanceof Planner planner && planner.sendsSteps(this)) {
-      return planner.plan(new Arguments(command.name(), arguments, this));
+      StepPlan plan = planner.plan(new Arguments(command.name(), arguments, this)); // checks them
+      if (touches()) {
+        return plan;
+      }
     }
     Step.Call step = command.step(arguments, database(), epochMillis(), seed(), level());
     if (!hasLeaders()) {
@@ -39,7 +47,9 @@ public interface EdgeContext extends CommandContext {
       requireTogether(step.keys());
       requirePatternsInSlot(step.call());
     }
-    return StepPlan.one(step, answers -> answers.replied(0));
+    return StepPlan.one(
+        touches() ? step : new Step.Call(step.call().withoutTouch(), step.writes()),
+        answers -> answers.replied(0));
   }
 
   private void requirePatternsInSlot(CommandCall call) {

@@ -3,10 +3,12 @@ package dev.memdi.store.eviction;
 import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.command.Keys;
-import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.registry.KeyLookups;
 import dev.memdi.table.OrderedCells;
+import dev.memdi.table.StoredValue;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -135,6 +137,9 @@ public final class KeyAccesses {
     }
   }
 
+  /** Also a follower counts the hits and misses of its reads. */
+  public volatile LookupCounter counter = (_, _) -> {};
+
   private volatile @Nullable Entries entries;
 
   public boolean isOn() {
@@ -169,10 +174,7 @@ public final class KeyAccesses {
     }
   }
 
-  /**
-   * Records a read with that result. As in Redis, a check whether a key exists does not count, nor
-   * does {@code OBJECT}.
-   */
+  /** Records a read with that result. Edges count the hits of the plain reads. */
   public void read(Operation.Read read, Result result, OrderedCells keys, long now) {
     switch (read) {
       case Operation.Get(Key key) when !(result instanceof Result.Missing) -> touch(key, now);
@@ -188,37 +190,55 @@ public final class KeyAccesses {
           read(all.get(i), parts.get(i), keys, now);
         }
       }
-      case Operation.Call(var call)
-          when result instanceof Result.Failed
-              || onlyDescribes(DataCommands.of(call.words()).name()) -> {}
-      case Operation.Call _, Operation.Elements _, Operation.GetVersions _ -> {
-        for (Key key : read.keys()) {
-          touch(key, now, keys);
-        }
+      case Operation.Read _
+          when result instanceof Result.Failed(var why) && !(why instanceof Refusal.Invalid) -> {}
+      case Operation.Call(var call) -> {
+        boolean touches = KeyLookups.touches(call, true);
+        KeyLookups.counted(call).forEach(key -> lookUp(key, touches, keys, now));
       }
+      case Operation.Elements elements -> lookUp(elements.key(), true, keys, now);
       default -> {}
     }
   }
 
-  private static boolean onlyDescribes(String command) {
-    return command.startsWith("object|") || command.equals("memory|usage");
+  /** A key with an entry exists. Another one is looked for in {@code keys}. */
+  private void lookUp(Key key, boolean touches, OrderedCells keys, long now) {
+    Entries known = touches ? entries : null;
+    int hash = known == null ? 0 : hash(key);
+    boolean exists = known != null && known.table(hash).update(hash, now);
+    if (!exists) {
+      StoredValue stored = keys.get(key.bytes().array());
+      exists = stored != null && !stored.isRemoval() && !stored.isDue(now);
+      if (exists && known != null) {
+        known.touch(hash, now);
+      }
+    }
+    counter.lookedUp(key, exists);
   }
 
   /** Records an access of a key that exists. */
   public void touch(Key key, long now) {
-    touch(key, now, null);
+    Entries known = entries;
+    if (known != null) {
+      known.touch(hash(key), now);
+    }
   }
 
-  /** A key with an entry exists. Another one is looked for in {@code keys}, if these are given. */
-  private void touch(Key key, long now, @Nullable OrderedCells keys) {
-    Entries known = entries;
-    if (known == null) {
-      return;
+  public void touch(Key key, int times, long now) {
+    for (int left = Math.min(times, MAX_COUNT); left > 0; left--) {
+      touch(key, now);
     }
-    int hash = hash(key);
-    if (keys == null
-        || (!known.table(hash).update(hash, now) && keys.get(key.bytes().array()) != null)) {
-      known.touch(hash, now);
+  }
+
+  /**
+   * A write that is no use has changed a key, and it does not {@link #recordsWrites}. An entry for
+   * the new revision then replaces the time of that write.
+   */
+  public void keepIdleTime(Key key, long before, long revision, long now) {
+    Entries known = entries;
+    if (known != null) {
+      int hash = hash(key, revision);
+      known.table(hash).put(hash, known.tick(lastUse(known, key, before, now)), now);
     }
   }
 
@@ -256,12 +276,16 @@ public final class KeyAccesses {
     if (known == null || known.lfu() != frequency) {
       return Keys.NOT_RECORDED;
     }
-    int entry = known.of(key, now);
-    if (frequency) {
-      return frequency(count(entry, now));
-    }
-    long used = Math.max(now - known.idleMillis(entry, now), known.writes.of(revision));
-    return Math.max(0, now - used) / 1000;
+    return frequency
+        ? frequency(count(known.of(key, now), now))
+        : Math.max(0, now - lastUse(known, key, revision, now)) / 1000;
+  }
+
+  private static long lastUse(Entries known, Key key, long revision, long now) {
+    int hash = hash(key, revision);
+    int kept = known.measure == Measure.READS ? known.table(hash).get(hash, 0) : 0;
+    long written = kept == 0 ? known.writes.of(revision) : now - known.idleMillis(kept, now);
+    return Math.max(now - known.idleMillis(known.of(key, now), now), written);
   }
 
   private static int counted(int count, long now) {
@@ -293,6 +317,10 @@ public final class KeyAccesses {
 
   private static int minute(long now) {
     return (int) (now / 60_000) & MINUTES;
+  }
+
+  private static int hash(Key key, long revision) {
+    return hash(key) + ((MIX * Long.hashCode(revision)) << 1);
   }
 
   /** Never 0, which marks a free entry. */

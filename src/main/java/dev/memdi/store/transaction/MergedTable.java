@@ -8,6 +8,7 @@ import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.command.Keys;
 import dev.memdi.store.eviction.KeyAccesses;
+import dev.memdi.store.eviction.LookupCounter;
 import dev.memdi.table.Elements;
 import dev.memdi.table.RankedCells;
 import dev.memdi.table.StoredValue;
@@ -15,13 +16,11 @@ import dev.memdi.table.Table;
 import dev.memdi.table.WritableTable;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * The keys of all shards as one table, for one run of a batch. It notes the revision of each key
  * that is touched. Its changes reach no shard. A key that has expired counts as absent.
  */
-public final class MergedTable implements WritableTable {
+public final class MergedTable implements WritableTable, LookupCounter {
   private static final int BYTES_PER_KEY = 48;
 
   /** The heap for a key that was touched or asked for, besides its name. */
@@ -97,8 +96,8 @@ public final class MergedTable implements WritableTable {
   private final SortedMap<Integer, Map<Key, Long>> revisions = new TreeMap<>();
   private final Map<Integer, SeenDeadlines> deadlines = new HashMap<>();
   private final List<Flush> flushes = new ArrayList<>();
-  private final Set<Key> peeked = new HashSet<>(); // touched, but not used
   private final List<Key> absent = new ArrayList<>(); // touched, and in no shard
+  private final Map<Key, Integer> uses = new HashMap<>();
   private final Map<Bytes, Long> counts = new HashMap<>(); // of the prefixes that were counted
   private @Nullable MergedNames names; // most runs list nothing
   private boolean listed;
@@ -106,6 +105,8 @@ public final class MergedTable implements WritableTable {
   private long heap;
   private long bytes;
   private long visited;
+  private long hits;
+  private long misses;
 
   public MergedTable(Shards shards) {
     this.shards = shards;
@@ -334,7 +335,7 @@ public final class MergedTable implements WritableTable {
         parts.add(new DrawnKey(drawn.number(), drawn.key()));
       }
     });
-    return DrawnKey.join(parts, seed).filter(key -> isUnder(prefix, key) && peek(key) != null);
+    return DrawnKey.join(parts, seed).filter(key -> isUnder(prefix, key) && get(key) != null);
   }
 
   /** Makes the run depend on all keys of all shards, and visits those that it may use. */
@@ -364,23 +365,44 @@ public final class MergedTable implements WritableTable {
       if (names != null && !stored.isRemoval()) {
         names.touched(key, true);
       }
-    } else if (!peeked.isEmpty()) {
-      peeked.remove(key);
     }
     return stored.isRemoval() ? null : stored;
   }
 
-  /** Like {@link #get}, for a check that does not count as a {@link #use}. */
-  public @Nullable StoredValue peek(Key key) {
-    boolean isUnused = !touched.containsKey(key) || peeked.contains(key);
-    StoredValue stored = get(key);
-    if (isUnused && stored != null) {
-      peeked.add(key);
-    }
-    return stored;
+  /** A command has used a key. */
+  public void used(Key key) {
+    uses.merge(key, 1, Integer::sum);
   }
 
-  /** See {@link Keys#use}. The key is not touched, since its lock or check would be a use. */
+  /**
+   * The uses of a shard's keys, less one for each changed key, since its write counts. No zeros.
+   */
+  public Map<Key, Integer> furtherUses(int shard) {
+    Map<Key, Integer> further = new LinkedHashMap<>();
+    for (Key key : revisions.getOrDefault(shard, Map.of()).keySet()) {
+      StoredValue stored = Objects.requireNonNull(touched.get(key));
+      int times = uses.getOrDefault(key, 0) - (writtenBytes(stored) > 0 ? 1 : 0);
+      if (times != 0 && !stored.isRemoval() && Database.of(key) != Database.SCRIPTS) {
+        further.put(key, times);
+      }
+    }
+    return further;
+  }
+
+  @Override
+  public void lookedUp(long found, long missed) {
+    hits += found;
+    misses += missed;
+  }
+
+  /** An action that counts the run's hits and misses. It does not keep this table. */
+  public Runnable counting(LookupCounter counter) {
+    long found = hits;
+    long missed = misses;
+    return () -> counter.lookedUp(found, missed);
+  }
+
+  /** See {@link Keys#use}. It needs no lock or check. */
   public long use(Key key, boolean frequency) {
     StoredValue stored = touched.get(key);
     if (stored == null ? flushOf(key) != null : stored.isRemoval()) {
@@ -394,7 +416,7 @@ public final class MergedTable implements WritableTable {
     } else if (use == Keys.NO_KEY) {
       return frequency ? KeyAccesses.NEW : 0;
     }
-    return frequency || peeked.contains(key) ? use : 0;
+    return frequency || !uses.containsKey(key) ? use : 0;
   }
 
   private StoredValue load(Key key) {

@@ -11,7 +11,9 @@ import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.resharding.ReshardingCodec;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.table.StoredValue;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -24,6 +26,7 @@ import java.util.function.Consumer;
  * @param flushed prefixes whose keys go before the writes, each within the prefix's database
  * @param freeze a batch with one has no other effects
  * @param successor retires the shard. A batch with one has no other effects
+ * @param furtherUses see {@link MergedTable#furtherUses}. They change no data
  */
 public record ShardEffects(
     long shardTime,
@@ -31,7 +34,8 @@ public record ShardEffects(
     Optional<SetRun> sets,
     List<Bytes> flushed,
     Optional<FreezeChange> freeze,
-    Optional<ShardGeneration> successor) {
+    Optional<ShardGeneration> successor,
+    Map<Key, Integer> furtherUses) {
   /** In place of the time, it tells that prefixes come first. No shard has that time. */
   private static final long WITH_FLUSH = Long.MIN_VALUE;
 
@@ -40,6 +44,9 @@ public record ShardEffects(
 
   /** In place of the time, it tells that only the successor follows. */
   private static final long RETIRE = Long.MIN_VALUE + 2;
+
+  /** In place of the time, after any prefixes, it tells that the uses come first. */
+  private static final long WITH_USES = Long.MIN_VALUE + 3;
 
   private static final int SMALL_CHANGE = 16; // bytes
 
@@ -102,16 +109,27 @@ public record ShardEffects(
 
   public ShardEffects(
       long shardTime, List<KeyWrite> writes, Optional<SetRun> sets, List<Bytes> flushed) {
-    this(shardTime, writes, sets, flushed, Optional.empty(), Optional.empty());
+    this(shardTime, writes, sets, flushed, Optional.empty(), Optional.empty(), Map.of());
   }
 
   public ShardEffects(FreezeChange freeze) {
-    this(0, List.of(), Optional.empty(), List.of(), Optional.of(freeze), Optional.empty());
+    this(
+        0, List.of(), Optional.empty(), List.of(), Optional.of(freeze), Optional.empty(), Map.of());
   }
 
   public static ShardEffects retire(ShardGeneration successor) {
     return new ShardEffects(
-        0, List.of(), Optional.empty(), List.of(), Optional.empty(), Optional.of(successor));
+        0,
+        List.of(),
+        Optional.empty(),
+        List.of(),
+        Optional.empty(),
+        Optional.of(successor),
+        Map.of());
+  }
+
+  public ShardEffects with(Map<Key, Integer> uses) {
+    return new ShardEffects(shardTime, writes, sets, flushed, freeze, successor, uses);
   }
 
   /** Whether encoded effects have a flush. */
@@ -121,7 +139,7 @@ public record ShardEffects(
 
   /** About how many keys and elements it changes, without its plain sets. */
   public long work() {
-    long work = writes.size();
+    long work = writes.size() + (long) furtherUses.size();
     for (KeyWrite write : writes) {
       for (ElementWrite element : write.elements) {
         work += element instanceof ElementWrite.Packed packed ? packed.length / SMALL_CHANGE : 1;
@@ -146,6 +164,14 @@ public record ShardEffects(
       out.putSigned(WITH_FLUSH);
       out.putList(flushed, out::putBytes);
     }
+    if (!furtherUses.isEmpty()) {
+      out.putSigned(WITH_USES);
+      out.putVarint(furtherUses.size());
+      furtherUses.forEach((key, times) -> {
+        out.putBytes(key.bytes());
+        out.putSigned(times);
+      });
+    }
     out.putSigned(shardTime);
     out.putList(writes, write -> put(write, out));
     sets.ifPresent(run -> {
@@ -169,12 +195,17 @@ public record ShardEffects(
       return retire(ReshardingCodec.readGeneration(in));
     }
     List<Bytes> flushed = first == WITH_FLUSH ? in.takeList("prefixes", in::takeBytes) : List.of();
-    long shardTime = first == WITH_FLUSH ? in.takeSigned() : first;
+    long next = first == WITH_FLUSH ? in.takeSigned() : first;
+    Map<Key, Integer> uses = new LinkedHashMap<>();
+    for (int left = next == WITH_USES ? in.takeCount("uses") : 0; left > 0; left--) {
+      uses.put(new Key(in.takeBytes()), (int) in.takeSigned());
+    }
     return new ShardEffects(
-        shardTime,
-        in.takeList("keys", () -> takeKey(in)),
-        in.remaining() == 0 ? Optional.empty() : Optional.of(in.takeRun()),
-        flushed);
+            next == WITH_USES ? in.takeSigned() : next,
+            in.takeList("keys", () -> takeKey(in)),
+            in.remaining() == 0 ? Optional.empty() : Optional.of(in.takeRun()),
+            flushed)
+        .with(uses);
   }
 
   private static void put(KeyWrite write, ByteWriter out) {

@@ -40,6 +40,22 @@ class CallCodecTest {
   }
 
   @Test
+  void noTouchIsAddedToTheDatabase() {
+    CommandCall call = new CommandCall(List.of(Bytes.utf8("LLEN"), A), List.of(1), 2, 300, 7, 12);
+    assertBytes(
+        new Operation.Call(call.withoutTouch()),
+        "1a0c12d804000000000000000702044c4c454e01610101",
+        OperationCodec::write,
+        OperationCodec::read);
+    Step script = new Step.Script(List.of(A), List.of(), 15, 0, 0).withoutTouch();
+    Operation steps = new Operation.Steps(List.of(), List.of(script));
+    ByteWriter out = new ByteWriter(64);
+    OperationCodec.write(steps, out);
+
+    assertThat(OperationCodec.read(new ByteReader(out.array(), 0, out.size()))).isEqualTo(steps);
+  }
+
+  @Test
   void neighboursKeepTheirOwnArgumentsIfTheseAreAlike() {
     List<String> alike = new ArrayList<>(List.of("", "a", "b", "ab", "bb", "aa"));
     List.of(127, 128, 129, 257).forEach(length -> alike.add("\1".repeat(length)));

@@ -79,6 +79,20 @@ class TransactionCodecTest {
     assertThat(ShardEffects.read(stored)).isEqualTo(effects);
   }
 
+  @Test
+  void usesPrecedeTheTimeAndFollowAFlush() {
+    var effects =
+        new ShardEffects(0, List.of(), Optional.empty(), List.of(Bytes.EMPTY)).with(Map.of(A, -1));
+    Bytes stored =
+        Bytes.wrap(
+            HexFormat.of()
+                .parseHex("ffffffffffffffffff010100" + "f9ffffffffffffffff0101016101" + "0000"));
+
+    assertThat(effects.toBytes()).isEqualTo(stored);
+    assertThat(ShardEffects.read(stored)).isEqualTo(effects);
+    assertThat(ShardEffects.flushes(stored)).isTrue();
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void retirementIsRecognizedInCommitsAndReleases(boolean retires) {

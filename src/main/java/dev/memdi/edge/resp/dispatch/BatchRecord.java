@@ -1,22 +1,17 @@
 package dev.memdi.edge.resp.dispatch;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.CommandCall;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
-import dev.memdi.api.Result;
 import dev.memdi.api.Step;
-import dev.memdi.command.PartReader;
 import dev.memdi.command.ReportDetailCodec;
 import dev.memdi.command.ScriptReport;
 import dev.memdi.command.StepAnswers;
-import dev.memdi.command.registry.DataCommands;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.SetScanner;
 import dev.memdi.edge.resp.protocol.WireRequest;
-import dev.memdi.routing.command.CommandBatch;
 import dev.memdi.routing.guard.PlainSets;
 import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.statistics.RequestTally;
@@ -35,10 +30,6 @@ import org.jspecify.annotations.Nullable;
  * time. Runs on the connection's thread.
  */
 public final class BatchRecord {
-  /** What a {@link PartReader} replies for a missing key. */
-  private static final List<ReplyValue> NO_STRING =
-      List.of(ReplyValue.integer(0), ReplyValue.bulk(Bytes.EMPTY), ReplyValue.NULL);
-
   /** The error codes of commands that were refused before they began. */
   private static final Set<String> REJECTIONS =
       Set.of("NOAUTH", "NOPERM", "NOREPLICAS", "READONLY", "OOM", "MOVED", "CROSSSLOT");
@@ -117,23 +108,20 @@ public final class BatchRecord {
     commands[at] = command;
   }
 
-  /** Counts the hits and misses of a read. An empty part of a string counts as a miss. */
-  private void read(Step step, Outcome outcome) {
-    if (step instanceof Step.Call(CommandCall call, _)
-        && outcome instanceof Outcome.Done(Result.Replied(ReplyValue reply), _)
-        && DataCommands.of(call.words()).action() instanceof PartReader) {
-      tally.count(!NO_STRING.contains(reply));
-    } else {
-      tally.read(outcome);
-    }
+  /** Whether this node counts the step as a hit or a miss. Shards count the others. */
+  private boolean isCounted(Step step) {
+    return step instanceof Step.Look
+        || step instanceof Step.Peek
+        || (step instanceof Step.AsOf timed && isCounted(timed.step()))
+        || (step instanceof Step.Inspect && !client.router().hasLeaders());
   }
 
   /** Counts the hits and misses of a command's steps, and returns its reply. */
   public Reply replyTo(Plan.Keyed keyed, StepAnswers answers) {
     for (int i = 0; i < answers.size(); i++) {
       Step step = keyed.steps().get(i);
-      if (CommandBatch.isRead(step instanceof Step.AsOf timed ? timed.step() : step)) {
-        read(step, answers.outcome(i));
+      if (isCounted(step)) {
+        tally.read(answers.outcome(i));
       } else if (step instanceof Step.Script script
           && ReportDetailCodec.decode(script) == ScriptReport.Detail.COMMANDS) {
         addTrace(script, answers.outcome(i));

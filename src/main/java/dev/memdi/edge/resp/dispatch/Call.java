@@ -4,9 +4,11 @@ import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.client.ClientStats.ClientFlag;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.command.EdgeContext;
 import java.util.List;
@@ -56,6 +58,13 @@ public record Call(
   @Override
   public boolean readsAtLeaders() {
     return client.readsAtLeaders();
+  }
+
+  @Override
+  public boolean touches() {
+    return !client.stats().is(ClientFlag.NO_TOUCH)
+        || !hasLeaders()
+        || !Feature.KEY_USES.isIn(level());
   }
 
   /** Whether this is a flush that a coordinator can do, so that it may be in a transaction. */

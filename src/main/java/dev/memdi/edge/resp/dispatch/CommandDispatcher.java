@@ -2,6 +2,7 @@ package dev.memdi.edge.resp.dispatch;
 
 import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.client.ClientStats.ClientFlag;
 import dev.memdi.edge.resp.client.Tracker;
 import dev.memdi.edge.resp.client.Transaction;
 import dev.memdi.edge.resp.cluster.Outages;
@@ -53,6 +54,7 @@ public final class CommandDispatcher {
         && !backend.sentinels().isOwnPort()
         && !backend.isReplicaPort()
         && client.tracker() == null
+        && !client.stats().is(ClientFlag.NO_TOUCH)
         && client.transaction().isEmpty()
         && !client.stateChanges().haveFailed()
         && !client.isSubscribed()

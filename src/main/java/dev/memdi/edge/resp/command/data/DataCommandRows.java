@@ -123,6 +123,9 @@ public final class DataCommandRows {
   }
 
   private static Plan scan(CollectionType type, Call call) {
+    if (!call.touches()) { // its steps can't tell that
+      return asScript(call, List.of(call.in().key(1)));
+    }
     ConnectionPages pages = new ConnectionPages(call);
     ElementScan scan = new ElementScan(type, call.in(), pages);
     // Tracking follows only the steps of a plan.
@@ -139,9 +142,9 @@ public final class DataCommandRows {
   }
 
   private static Plan asScript(Call call, List<Key> keys) {
-    return Plan.one(
-        new Step.Script(call.words(), keys, call.database(), call.epochMillis(), call.seed()),
-        answers -> answers.replied(0));
+    var script =
+        new Step.Script(call.words(), keys, call.database(), call.epochMillis(), call.seed());
+    return Plan.one(call.touches() ? script : script.withoutTouch(), answers -> answers.replied(0));
   }
 
   /** In a batch, the read could become part of a write, or go to a follower. */

@@ -63,6 +63,7 @@ public final class ScriptCommandRows {
     }
     call.requireLeaders();
     Step.Script script = command.step(call.words(), call);
+    script = call.touches() ? script : script.withoutTouch();
     if (!call.backend().monitors().isEmpty() && ScriptCommand.runs(script)) {
       script = ReportDetailCodec.request(ScriptReport.Detail.COMMANDS, script);
     }

@@ -141,7 +141,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
         outcome -> {
           answers().requests().release(guarded);
           answers().countRequest(-(OVERHEAD + messageBytes));
-          tally.answered(operation, outcome);
+          tally.answered(operation, outcome, router.hasLeaders());
           NodeAnswer answer =
               new ClientAnswer(message.sequence(), isMoved(message, router), readable(outcome));
           long size = mayBeLarge ? SizeEstimate.of(outcome) : 0;

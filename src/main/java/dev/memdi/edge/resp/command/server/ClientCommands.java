@@ -57,7 +57,7 @@ public final class ClientCommands {
             .admin(Need.OPERATE)
             .alone(),
         server("client|no-evict", 3, call -> onOrOff(call, ClientFlag.NO_EVICT)).admin(Need.USER),
-        server("client|no-touch", 3, call -> onOrOff(call, ClientFlag.NO_TOUCH)).noScript(),
+        server("client|no-touch", 3, call -> onOrOff(call, ClientFlag.NO_TOUCH)).noScript().alone(),
         server("client|reply", 3, ClientCommands::reply).noScript().noMulti(),
         help("client"),
         setting("client|ack", ClientCommands::ack),
