@@ -41,6 +41,7 @@ import io.netty.channel.ChannelHandlerContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -334,8 +335,19 @@ final class CommandPipeline {
     backend.clients().blockedKeys().add(call, 1);
     client.stats().setPaused(backend.clients().publishPause().isOn());
     client.router().block(call);
-    if (client.stats().connection().isInputClosed()) {
-      call.cancel();
+    endWaitIfClientLeft();
+  }
+
+  /** As in Redis, a blocking command of a client that has left still runs if it need not wait. */
+  void endWaitIfClientLeft() {
+    BlockingCall call = client.stats().blocking().orElse(null);
+    if (call != null && client.stats().connection().isInputClosed()) {
+      if (call.isWaiting() || backend.clients().publishPause().isOn()) {
+        call.cancel();
+      } else { // the first attempt has no timeout
+        long patience = client.options().timeout().toMillis();
+        var _ = context.executor().schedule(call::cancel, patience, TimeUnit.MILLISECONDS);
+      }
     }
   }
 
@@ -343,6 +355,7 @@ final class CommandPipeline {
   private void whenBlocked(BlockingCall call) {
     if (client.stats().waiting().filter(call::equals).isPresent()) {
       inbox.executed(0);
+      endWaitIfClientLeft();
     }
     context.channel().config().setAutoRead(true);
   }

@@ -211,7 +211,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (client == null) {
       return;
     }
-    client().cancelBlocking();
+    pipeline().endWaitIfClientLeft();
     output().endStall();
     output().countMemory();
     inbox().whenClosed(this::release);
@@ -225,6 +225,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   /** The channel has closed, and no further command will start. */
   private void release() {
+    client().cancelBlocking();
     replies().closed();
     client().answers().requests().close();
     output().pushAnswers();
@@ -307,7 +308,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       if (gracefulClose().dropsInput()) {
         return;
       }
-      boolean wasPaused = !context.channel().config().isAutoRead();
+      boolean wasPaused = !context.channel().config().isAutoRead() || isOutputClosed(context);
       inbox().append(more, replies().hasRoom());
       // Netty reads all that a closed socket has left, whether the connection is paused or not.
       if (wasPaused && inbox().isOverdrawn() && client().stats().connection().hasPeerClosed()) {
@@ -318,20 +319,25 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
     if (!shouldRead() && client().stats().waiting().isPresent()) {
       output().disconnect("has sent too many requests behind a blocking command");
-    } else if (!shouldRead() || !hasMemoryToRead()) {
+    } else if (!reads(context)) {
       context.channel().config().setAutoRead(false);
     }
   }
 
-  private boolean hasMemoryToRead() {
-    return inbox().hasMemoryToRead(replies().hasRoom(), replies().isBusy());
+  /**
+   * After a failed write, it takes what the socket has left. The end of that closes the channel.
+   */
+  private boolean reads(ChannelHandlerContext context) {
+    return isOutputClosed(context)
+        || (shouldRead() && inbox().hasMemoryToRead(replies().hasRoom(), replies().isBusy()));
+  }
+
+  private static boolean isOutputClosed(ChannelHandlerContext context) {
+    return context.channel() instanceof DuplexChannel socket && socket.isOutputShutdown();
   }
 
   private void updateReading(ChannelHandlerContext context) {
-    context
-        .channel()
-        .config()
-        .setAutoRead(gracefulClose().dropsInput() || (shouldRead() && hasMemoryToRead()));
+    context.channel().config().setAutoRead(gracefulClose().dropsInput() || reads(context));
   }
 
   /** The answered requests of a Java client have freed their memory. */
@@ -363,17 +369,17 @@ final class Connection extends ChannelInboundHandlerAdapter {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
     if (event instanceof ChannelInputShutdownEvent) {
-      client().cancelBlocking();
-      if (context.channel() instanceof DuplexChannel socket && socket.isOutputShutdown()) {
+      pipeline().endWaitIfClientLeft();
+      if (isOutputClosed(context)) {
         var _ = context.close(); // both sides are closed
       } else {
         advance(context);
       }
-    } else if (event instanceof ChannelOutputShutdownEvent) { // also after a failed write
+    } else if (event instanceof ChannelOutputShutdownEvent) {
+      updateReading(context);
       if (client().stats().connection().isInputClosed()) {
         var _ = context.close();
       }
-      updateReading(context);
     }
     super.userEventTriggered(context, event);
   }
@@ -434,14 +440,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
       LOG.warn("a connection to the keyspace {} could not be opened", keyspace, cause);
     } else if (cause instanceof IOException) {
       LOG.debug("the connection of client {} broke", client().id(), cause);
-      if (context.channel() instanceof DuplexChannel socket && socket.isOutputShutdown()) {
-        return; // a write has failed, and the end of the input closes the channel
-      }
     } else {
       LOG.error("the connection of client {} failed", client().id(), cause);
       cutOff(context);
     }
-    var _ = context.close();
+    if (client == null || !isOutputClosed(context)) {
+      var _ = context.close();
+    }
   }
 
   /** Starts the next batch, or ends the connection, if it can. */

@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.memdi.Memdi;
 import dev.memdi.access.FixedAccess;
@@ -8,12 +9,14 @@ import dev.memdi.memory.Accounts;
 import dev.memdi.memory.ChildAccount;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Use;
+import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Submission;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
+import io.netty.channel.epoll.Epoll;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -33,7 +36,8 @@ class ResetConnectionsTest {
   private static final int MANY = 1000;
 
   /** Gets the submission of the next write in place of the router. */
-  private static final AtomicReference<Consumer<Runnable>> NEXT = new AtomicReference<>();
+  private static final AtomicReference<Consumer<Runnable>> NEXT =
+      new AtomicReference<>(Runnable::run);
 
   private static Memdi node;
   private static int port;
@@ -56,9 +60,21 @@ class ResetConnectionsTest {
 
           @Override
           public void submit(Submission submission) {
-            Consumer<Runnable> next = NEXT.getAndSet(null);
-            (next == null ? (Consumer<Runnable>) Runnable::run : next)
-                .accept(() -> super.submit(submission));
+            NEXT.getAndSet(Runnable::run).accept(() -> super.submit(submission));
+          }
+
+          /** Like a router whose first attempt is slow, it drops a call that has been ended. */
+          @Override
+          public void block(BlockingCall call) {
+            Runnable attempt =
+                () -> {
+                  if (call.hasExpired(0)) {
+                    call.expire();
+                  } else {
+                    super.block(call);
+                  }
+                };
+            NEXT.getAndSet(Runnable::run).accept(attempt);
           }
         };
     String settings = "memdi.node.resp.in-flight-bytes = 4KiB"; // the rest waits unparsed
@@ -75,7 +91,8 @@ class ResetConnectionsTest {
 
   @AfterEach
   void close() {
-    observer.call("DEL", "reset:count");
+    client.close();
+    observer.call("DEL", "reset:count", "{reset}:to");
     observer.close();
   }
 
@@ -90,9 +107,10 @@ class ResetConnectionsTest {
   }
 
   /** Returns the first write. All other commands wait in the node, whose socket is closed. */
-  private Runnable resetBehindAWrite() {
+  private Runnable resetBehind(String first) {
+    assumeTrue(Epoll.isAvailable(), "only epoll reports a reset while the node does not read");
     NEXT.set(held::complete);
-    client.write(INCR + "SELECT 0\r\n" + INCR.repeat(MANY));
+    client.write(first + "SELECT 0\r\n" + INCR.repeat(MANY));
     Runnable write = held.join();
     client.leave(true);
     Await.that("the node has read all", () -> requests.used() >= (long) MANY * INCR.length());
@@ -101,14 +119,31 @@ class ResetConnectionsTest {
 
   @Test
   void inputThatIsNotParsedRunsAndCountsUntilThen() {
-    resetBehindAWrite().run();
+    resetBehind(INCR).run();
 
     assertThat(countAtTheEnd()).isEqualTo(String.valueOf(1 + MANY));
   }
 
   @Test
+  void blockingCommandThatFindsAnElementDoesNotEndThePipeline() {
+    observer.call("RPUSH", "reset:from", "job");
+
+    resetBehind("BLMOVE reset:from {reset}:to LEFT RIGHT 0\r\n").run();
+
+    assertThat(countAtTheEnd()).isEqualTo(String.valueOf(MANY));
+    assertThat(observer.call("LPOP", "{reset}:to")).isEqualTo("job");
+  }
+
+  @Test
+  void commandThatWouldBlockEndsThePipeline() {
+    resetBehind("BLMOVE {reset}:from {reset}:to LEFT RIGHT 0\r\n").run();
+
+    assertThat(countAtTheEnd()).isEqualTo("0");
+  }
+
+  @Test
   void clientKillEndsThePipeline() {
-    Runnable write = resetBehindAWrite();
+    Runnable write = resetBehind(INCR);
 
     assertThat(observer.call("CLIENT", "KILL", "ID", id)).isEqualTo(":1");
     write.run();
@@ -118,7 +153,7 @@ class ResetConnectionsTest {
 
   @Test
   void evictionForMemoryEndsThePipeline() {
-    Runnable write = resetBehindAWrite();
+    Runnable write = resetBehind(INCR);
 
     Accounts.closeLargest(MemoryAccount.of(node.system()));
     Await.value("the client", this::listed, String::isEmpty);

@@ -47,6 +47,16 @@ class RespAuthenticationTest {
   }
 
   @Test
+  void commandsBehindThePasswordRunAfterTheClientHasLeft() {
+    client.write("PING\r\nAUTH ada lovelace\r\nSELECT 0\r\nSET a:left 1\r\n");
+    client.leave(true);
+
+    try (RawRespClient admin = node.admin()) {
+      Await.value("the deletion", () -> admin.call("DEL", "a:left"), ":1"::equals);
+    }
+  }
+
+  @Test
   void clientStaysAuthenticatedWhenItsNextSecretIsWrong() {
     assertThat(client.call("AUTH", "ada", "lovelace")).isEqualTo("+OK");
     assertThat(client.call("AUTH", "ada", "wrong")).isEqualTo(WRONG);
