@@ -9,6 +9,7 @@ import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.command.Scripts;
 import dev.memdi.store.StoreRules;
+import dev.memdi.store.eviction.LookupCounter;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
@@ -53,6 +54,9 @@ class BatchRunTest {
             getClass().getClassLoader(),
             new Class<?>[] {CoordinatorHost.class},
             (_, method, _) -> {
+              if (method.getName().equals("lookups")) {
+                return (LookupCounter) (hits, misses) -> assertThat(hits + misses).isZero();
+              }
               assertThat(method.getName()).isIn("millis", "epochMicros");
               now += MILLIS_PER_REQUEST;
               return now - MILLIS_PER_REQUEST;

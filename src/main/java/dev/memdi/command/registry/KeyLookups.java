@@ -51,7 +51,9 @@ public final class KeyLookups {
       case "getdel", "getex", "getset", "pfmerge" -> call.keys();
       case "xack", "xackdel", "xautoclaim", "xclaim", "xreadgroup" -> call.keys();
       case "set" ->
-          call.words().stream().skip(3).anyMatch(it -> Arguments.lower(it).equals("get"))
+          call.words().stream()
+                  .skip(3)
+                  .anyMatch(it -> it.length() == 3 && Arguments.lower(it).equals("get"))
               ? call.keys()
               : List.of();
       case String _ when !command.has(DataCommand.Trait.WRITE) -> call.keys();

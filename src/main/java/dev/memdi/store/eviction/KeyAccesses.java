@@ -218,15 +218,16 @@ public final class KeyAccesses {
 
   /** Records an access of a key that exists. */
   public void touch(Key key, long now) {
-    Entries known = entries;
-    if (known != null) {
-      known.touch(hash(key), now);
-    }
+    touch(key, 1, now);
   }
 
   public void touch(Key key, int times, long now) {
-    for (int left = Math.min(times, MAX_COUNT); left > 0; left--) {
-      touch(key, now);
+    Entries known = entries;
+    if (known != null) {
+      int hash = hash(key);
+      for (int left = Math.min(times, known.lfu() ? MAX_COUNT : 1); left > 0; left--) {
+        known.touch(hash, now);
+      }
     }
   }
 
