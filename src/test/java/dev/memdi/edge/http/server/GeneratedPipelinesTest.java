@@ -315,7 +315,10 @@ public class GeneratedPipelinesTest extends HttpEdgeFixture {
         List.of("a", "/", "/a", "/.", "/..", "%2F", "a=b&", "(", "a,", ";a=b", "1:")) {
       String many = unit.repeat(30_000 / unit.length());
       for (String target : List.of("/%s", "/./%s", "/%s/..", "/health/live?%s", "http://%s/./")) {
-        requests.add("GET " + target.formatted(many.repeat(10)) + " HTTP/1.1\r\nHost: a\r\n\r\n");
+        requests.add(
+            "GET "
+                + target.formatted(many.repeat(TestProfile.size(2, 10)))
+                + " HTTP/1.1\r\nHost: a\r\n\r\n");
       }
       for (String name :
           List.of(
