@@ -119,7 +119,6 @@ public final class Database {
       case Operation.Scan scan -> of(new Key(scan.prefix())) != 0;
       case Operation.Names names -> of(new Key(names.prefix())) != 0;
       case Operation.Count count -> of(new Key(count.prefix())) != 0;
-      case Operation.Draw draw -> of(new Key(draw.prefix())) != 0;
       case Operation.Call call -> false;
       case Operation.ReadEach each -> each.reads().stream().anyMatch(Database::spells);
       case Operation.Steps(var checks, var steps)

@@ -45,19 +45,4 @@ public record DrawnKey(long among, Optional<Key> key) {
   public DrawnKey filter(Predicate<Key> counts) {
     return new DrawnKey(among, key.filter(counts));
   }
-
-  /** Reads the result of {@link Operation.Draw}. */
-  public static DrawnKey of(Result result) {
-    List<Result> parts = ((Result.Many) result).results();
-    return new DrawnKey(
-        ((Result.Counted) parts.getFirst()).keys(),
-        ((Result.Page) parts.getLast()).entries().stream().findFirst().map(Result.Entry::key));
-  }
-
-  public Result result() {
-    List<Result.Entry> drawn =
-        key.map(it -> new Result.Entry(it, Bytes.EMPTY, Revision.NONE, Optional.empty())).stream()
-            .toList();
-    return new Result.Many(List.of(new Result.Counted(among), new Result.Page(drawn, false)));
-  }
 }

@@ -21,7 +21,6 @@ public sealed interface Operation {
           Scan,
           Names,
           Count,
-          Draw,
           Elements,
           ReadEach,
           UnchangedSince,
@@ -103,10 +102,6 @@ public sealed interface Operation {
 
   /** Counts the keys that start with {@code prefix}. Returns {@link Result.Counted}. */
   record Count(Bytes prefix) implements Read {}
-
-  /** Draws one of the keys that start with {@code prefix}. Returns a {@link DrawnKey#result}. */
-  @Internal
-  record Draw(Bytes prefix, long seed) implements Read {}
 
   /** Reads a collection, as its query says. Refused if the key holds something else. */
   record Elements(Key key, CollectionType type, ElementQuery query) implements Read {

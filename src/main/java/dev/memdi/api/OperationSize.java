@@ -20,7 +20,6 @@ public final class OperationSize {
       case Operation.Scan scan -> BASE + scan.prefix().length();
       case Operation.Names names -> BASE + names.prefix().length();
       case Operation.Count count -> BASE + count.prefix().length();
-      case Operation.Draw draw -> BASE + draw.prefix().length();
       case Operation.ReadEach(List<Operation.Read> reads) -> BASE + sum(reads, OperationSize::of);
       case Operation.Elements read -> BASE + read.key().bytes().length() + of(read.query());
       case Operation.Call(CommandCall call) -> BASE + ofNames(call.words());

@@ -11,6 +11,7 @@ import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Request;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
+import dev.memdi.api.codec.KeyDraw;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CollectionCall;
 import java.util.List;
@@ -73,8 +74,8 @@ public final class FeatureCheck {
   /** Whether a leaderless keyspace refuses an operation with {@link #CANNOT_MERGE}. */
   public static boolean needsLeader(Operation operation) {
     return switch (operation) {
-      case Operation.Call _, Operation.Exec _, Operation.Coordination _, Operation.Fetch _ -> true;
-      case SetRun _ -> true;
+      case Operation.Call _, Operation.Exec _, Operation.Coordination _, SetRun _ -> true;
+      case Operation.Fetch fetch -> !KeyDraw.isIn(fetch);
       case Operation.Elements read -> CollectionCall.needsLeaders(read.type());
       case Operation.ReadEach each -> each.reads().stream().anyMatch(FeatureCheck::needsLeader);
       case Operation.Steps all ->

@@ -4,6 +4,7 @@ import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.SetRun;
+import dev.memdi.api.codec.KeyDraw;
 import dev.memdi.routing.OutcomeCollector.Part;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,6 @@ record OperationSplit(int shards) {
           HashSlot.isShared(count.prefix())
               ? whole(count, new Key(count.prefix()))
               : everywhere(count);
-      case Operation.Draw draw -> everywhere(draw);
       case Operation.Names names ->
           HashSlot.isShared(names.prefix())
               ? whole(names, new Key(names.prefix()))
@@ -48,6 +48,7 @@ record OperationSplit(int shards) {
       case Operation.Contains contains -> whole(contains, contains.key());
       case Operation.Change change -> whole(change, change.key());
       case Operation.Batch batch -> whole(batch, batch.keys().getFirst());
+      case Operation.Fetch draw when KeyDraw.isIn(draw) -> everywhere(draw);
       case Operation.Exec _, Operation.Coordination _, SetRun _, Operation.Fetch _ ->
           throw new IllegalArgumentException("the keys of this operation do not tell its shard");
       case Operation.Steps steps -> whole(steps, steps.keys().getFirst());

@@ -8,6 +8,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
+import dev.memdi.api.codec.KeyDraw;
 import dev.memdi.api.resharding.Retirement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -136,8 +137,10 @@ public final class OutcomeCollector {
     return switch (operation) {
       case Operation.Count count ->
           new Result.Counted(results.stream().mapToLong(r -> ((Result.Counted) r).keys()).sum());
-      case Operation.Draw draw ->
-          DrawnKey.join(results.stream().map(DrawnKey::of).toList(), draw.seed()).result();
+      case Operation.Fetch draw ->
+          KeyDraw.toResult(
+              DrawnKey.join(
+                  results.stream().map(KeyDraw::drawn).toList(), KeyDraw.of(draw).seed()));
       case Operation.Scan scan -> joinPages(scan.limit(), results);
       case Operation.Names names -> joinPages(names.limit(), results);
       default -> inPlace(results);

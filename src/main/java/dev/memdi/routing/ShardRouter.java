@@ -23,6 +23,7 @@ import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
+import dev.memdi.api.codec.KeyDraw;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.command.Popped;
 import dev.memdi.command.registry.KeyUses;
@@ -278,6 +279,7 @@ public final class ShardRouter extends OneGenerationRouter {
       case Operation.Batch _, Operation.Steps _, Operation.ReadEach _, Operation.Call _ ->
           refuseUnlessOfOneShard(operation);
       case Operation.Exec _ -> Optional.of(new Refusal.CrossShard());
+      case Operation.Fetch draw when KeyDraw.isIn(draw) -> Optional.empty();
       case Operation.Coordination _, Operation.Fetch _ ->
           Optional.of(RefusalKind.OTHER.with("only a coordinator may send this"));
       case SetRun _ -> Optional.of(RefusalKind.OTHER.with("only the Redis server may send this"));

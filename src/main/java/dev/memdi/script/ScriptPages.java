@@ -11,7 +11,6 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
-import dev.memdi.command.StepAnswers;
 import dev.memdi.command.key.KeyCommands;
 import dev.memdi.command.scan.Cursors;
 import dev.memdi.command.scan.ElementScan;
@@ -88,9 +87,8 @@ final class ScriptPages implements KeyPages {
   }
 
   @Override
-  public void elements(Step page, Consumer<StepAnswers> next) {
-    StepAnswers answers = run.step(page);
-    rest = () -> next.accept(answers);
+  public void elements(Step page, Consumer<Result.Elements> next) {
+    rest = () -> next.accept((Result.Elements) run.step(page).result(0));
   }
 
   @Override
@@ -163,8 +161,7 @@ final class ScriptPages implements KeyPages {
     run.lua.step(glob.work(name));
     boolean matches = glob.matches(name);
     if (matches) {
-      run.lua.allocateString(
-          (long) name.length() + value.length()); // the others are garbage at once
+      run.lua.allocateString((long) name.length() + value.length()); // the others are garbage
     }
     return matches;
   }

@@ -167,7 +167,6 @@ public final class PublishedTable {
             Operation.Scan _,
             Operation.Names _,
             Operation.Count _,
-            Operation.Draw _,
             Operation.Fetch _ ->
             null;
       };

@@ -13,6 +13,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.codec.KeyDraw;
 import dev.memdi.api.codec.NumberedRead;
 import dev.memdi.command.registry.FrozenOperations;
 import dev.memdi.engine.EngineException;
@@ -303,7 +304,7 @@ final class ReadExecutor {
           prefix.equals(Database.prefix(Database.of(new Key(prefix))));
       case Operation.ReadEach(List<Operation.Read> reads) ->
           !reads.isEmpty() && countsDatabase(reads.getFirst());
-      case Operation.Fetch(Bytes query) -> ShardQuestion.isIn(query);
+      case Operation.Fetch(Bytes query) -> ShardQuestion.isIn(query) && !KeyDraw.isIn(read);
       default -> false;
     };
   }

@@ -15,6 +15,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
+import dev.memdi.api.codec.KeyDraw;
 import dev.memdi.command.registry.KeyUses;
 import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.store.transaction.ShardQuestion;
@@ -123,6 +124,8 @@ final class TableReader {
                       budget,
                       memory)
                   .read(call, answerBytes, accesses.get());
+          case Operation.Fetch fetch when KeyDraw.isIn(fetch) ->
+              KeyDraw.toResult(table.draw(KeyDraw.of(fetch).prefix(), KeyDraw.of(fetch).seed()));
           case Operation.Fetch(Bytes query) when ShardQuestion.isIn(query) -> {
             spendOnCount(shardTime);
             yield new Result.Replied(
@@ -132,8 +135,6 @@ final class TableReader {
           case Operation.Fetch(Bytes query) ->
               new Result.Replied(ReplyValue.bulk(RowPages.answer(table, query, pageBytes / 4 + 1)));
           case Operation.UnchangedSince unchanged -> history.apply(unchanged, shardTime);
-          case Operation.Draw(Bytes prefix, long seed) ->
-              table.draw(prefix, seed).filter(key -> visible(key, shardTime) != null).result();
           case Operation.Count(Bytes prefix) -> {
             spendOnCount(shardTime);
             yield new Result.Counted(table.countAt(prefix, expiryTime(shardTime)));

@@ -303,7 +303,6 @@ final class BruteForce {
         yield all;
       }
       case Operation.Names _,
-          Operation.Draw _,
           Operation.Elements _,
           Operation.ReadEach _,
           Operation.Call _,

@@ -186,7 +186,6 @@ public final class PlainStore {
         yield new Result.Page(more ? page.subList(0, scan.limit()) : page, more);
       }
       case Operation.Names _,
-          Operation.Draw _,
           Operation.Elements _,
           Operation.ReadEach _,
           Operation.UnchangedSince _ ->

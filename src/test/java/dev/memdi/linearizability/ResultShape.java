@@ -42,7 +42,6 @@ final class ResultShape {
               && results.stream().allMatch(ResultShape::isLook);
       case Operation.Scan scan -> result instanceof Result.Page page && fits(scan, page);
       case Operation.Names _,
-          Operation.Draw _,
           Operation.Elements _,
           Operation.ReadEach _,
           Operation.UnchangedSince _ ->

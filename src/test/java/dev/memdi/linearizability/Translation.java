@@ -153,7 +153,6 @@ final class Translation {
           case Operation.GetMany many -> looks(many, result);
           case Operation.Scan scan -> scan(call, scan, (Result.Page) result);
           case Operation.Names _,
-              Operation.Draw _,
               Operation.Elements _,
               Operation.ReadEach _,
               Operation.UnchangedSince _ ->

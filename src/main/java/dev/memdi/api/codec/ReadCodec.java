@@ -38,7 +38,6 @@ final class ReadCodec {
   private static final int UNCHANGED_SINCE = 25;
   private static final int CALL = 26;
   private static final int FETCH = 27;
-  private static final int DRAW = 28;
 
   private ReadCodec() {}
 
@@ -84,11 +83,6 @@ final class ReadCodec {
       case Count(Bytes prefix) -> {
         out.putByte(COUNT);
         out.putBytes(prefix);
-      }
-      case Operation.Draw(Bytes prefix, long seed) -> {
-        out.putByte(DRAW);
-        out.putBytes(prefix);
-        out.putSigned(seed);
       }
       case Elements elements -> {
         out.putByte(ELEMENTS);
@@ -141,7 +135,6 @@ final class ReadCodec {
       case CALL -> new Operation.Call(CallCodec.read(in));
       case FETCH -> new Operation.Fetch(in.takeBytes());
       case COUNT -> new Count(in.takeBytes());
-      case DRAW -> new Operation.Draw(in.takeBytes(), in.takeSigned());
       case ELEMENTS -> takeElements(in);
       case READ_EACH -> new ReadEach(in.takeList("reads", () -> takeInnerRead(in)));
       default -> throw new MalformedBytesException("unknown read tag " + tag);

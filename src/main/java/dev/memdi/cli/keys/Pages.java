@@ -3,9 +3,12 @@ package dev.memdi.cli.keys;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.memdi.api.ScanPages;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Queue;
 
 /** Reads a list of keys, fields or members from a node, a page at a time. */
 final class Pages {
@@ -19,7 +22,8 @@ final class Pages {
   private final String show;
   private long left;
   private String after = "";
-  private boolean isFirst = true;
+  private final Queue<JsonNode> ahead = new ArrayDeque<>();
+  private long rounds;
 
   /**
    * @param show the value of the parameter {@code show}; empty for none
@@ -41,7 +45,11 @@ final class Pages {
   }
 
   boolean hasNext() {
-    return isFirst || (left > 0 && !after.isEmpty());
+    return !ahead.isEmpty() || hasUnread();
+  }
+
+  private boolean hasUnread() {
+    return rounds == 0 || (left > 0 && !after.isEmpty());
   }
 
   /** Whether the limit was reached before the end. */
@@ -49,9 +57,19 @@ final class Pages {
     return isTrimmed || (left <= 0 && !after.isEmpty());
   }
 
+  /** A long list reads ahead, so that it overtakes writers. */
   JsonNode next() throws IOException {
+    if (ahead.isEmpty()) {
+      int pages = ScanPages.size(PAGE, rounds++) / PAGE;
+      do {
+        ahead.add(read());
+      } while (ahead.size() < pages && hasUnread());
+    }
+    return ahead.remove();
+  }
+
+  private JsonNode read() throws IOException {
     JsonNode page = ClusterCommand.parse(ask());
-    isFirst = false;
     after = page.path("next").asText();
     while (isFiltered
         && page.path("entries") instanceof ArrayNode all

@@ -103,7 +103,6 @@ public final class KeyUses {
       case Operation.Scan scan -> finder.at(new Key(scan.prefix()), Use.SCAN);
       case Operation.Names names -> finder.at(new Key(names.prefix()), Use.SCAN);
       case Operation.Count count -> finder.at(new Key(count.prefix()), Use.SCAN);
-      case Operation.Draw draw -> finder.at(new Key(draw.prefix()), Use.SCAN);
       case Operation.Call call -> find(call.call(), finder);
       case Operation.ReadEach each -> each(each.reads(), finder, KeyUses::find);
       case Operation.SetMany many -> each(many.sets(), finder, KeyUses::find);

@@ -7,10 +7,10 @@ import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CollectionCall;
-import dev.memdi.command.StepAnswers;
 import dev.memdi.command.StepPlan;
 import dev.memdi.command.set.IntegerOrder;
 import dev.memdi.command.sortedset.Scores;
@@ -76,7 +76,7 @@ public final class ElementScan {
     return StepPlan.one(
         step(from.after(), limit),
         answers -> {
-          ScanRun.Slice slice = slice(from.after(), limit, answers);
+          ScanRun.Slice slice = slice(from.after(), limit, (Result.Elements) answers.result(0));
           List<ReplyValue> found = slice.matches().stream().map(ReplyValue::bulk).toList();
           return run.reply(ReplyValue.array(found), slice.last());
         });
@@ -89,9 +89,9 @@ public final class ElementScan {
     return new Step.Inspect(new Operation.Elements(key, type, page));
   }
 
-  private ScanRun.Slice slice(Optional<Bytes> after, int limit, StepAnswers answers) {
-    List<Element> found = answers.elements(0);
-    Comparator<Element> order = after.isEmpty() && !answers.hasMore(0) ? orderOfRedis(found) : null;
+  private ScanRun.Slice slice(Optional<Bytes> after, int limit, Result.Elements read) {
+    List<Element> found = read.elements();
+    Comparator<Element> order = after.isEmpty() && !read.more() ? orderOfRedis(found) : null;
     List<Element> page =
         order == null
             ? found.subList(0, Math.min(limit, found.size()))
@@ -106,7 +106,7 @@ public final class ElementScan {
         }
       }
     }
-    boolean more = answers.hasMore(0) || page.size() < found.size();
+    boolean more = read.more() || page.size() < found.size();
     return new ScanRun.Slice(
         page.size(), matches, more ? Optional.of(page.getLast().name()) : Optional.empty());
   }

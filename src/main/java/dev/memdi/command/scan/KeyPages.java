@@ -6,7 +6,6 @@ import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
-import dev.memdi.command.StepAnswers;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -51,7 +50,7 @@ public interface KeyPages {
       int database, Bytes prefix, Optional<Key> after, int limit, Consumer<Result.Page> next);
 
   /** Runs the step that reads a page of a collection. */
-  void elements(Step page, Consumer<StepAnswers> next);
+  void elements(Step page, Consumer<Result.Elements> next);
 
   void count(int database, LongConsumer next);
 

@@ -166,15 +166,15 @@ public final class ScanCommands {
         database,
         random.nextLong(),
         drawn -> {
-          if (drawn.key().isPresent() || drawn.among() == 0) {
+          if (drawn.key().isPresent()) {
             replyWith(drawn.key());
           } else {
-            draw(random, left - 1);
+            draw(random, drawn.among() == 0 ? 0 : left - 1);
           }
         });
   }
 
-  /** For a database of which few stored keys count. A rolling upgrade lists only one page. */
+  /** For shards that draw no key, or only misses. A rolling upgrade lists only one page. */
   private void drawFromList(SplittableRandom random) {
     DrawnKey[] drawn = {DrawnKey.NONE};
     Runnable end = () -> replyWith(drawn[0].key());

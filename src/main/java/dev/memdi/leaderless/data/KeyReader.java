@@ -13,6 +13,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.codec.Allowance;
+import dev.memdi.api.codec.KeyDraw;
 import dev.memdi.leaderless.core.version.KeyTable;
 import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Version;
@@ -77,9 +78,10 @@ public final class KeyReader {
       case Operation.Names(Bytes prefix, Optional<Key> after, int limit) ->
           scan(new Operation.Scan(prefix, after, limit), false);
       case Operation.Elements elements -> elements(elements);
+      case Operation.Fetch fetch when KeyDraw.isIn(fetch) ->
+          KeyDraw.toResult(table.isInEngine() ? DrawnKey.NONE : draw(KeyDraw.of(fetch)));
       case Operation.Fetch _, Operation.UnchangedSince _, Operation.Call _ ->
           new Result.Failed(Refusal.Invalid.needsLeader("this read"));
-      case Operation.Draw(Bytes prefix, long seed) -> draw(prefix, seed).result();
       case Operation.Count count -> new Result.Counted(count(count.prefix()));
     };
   }
@@ -281,25 +283,17 @@ public final class KeyReader {
     return count[0];
   }
 
-  /** The heap draws among its rows, with the tombstones. An engine finds no row by its rank. */
-  private DrawnKey draw(Bytes prefix, long seed) {
-    List<Key> drawn = new ArrayList<>(1);
-    if (table.isInEngine()) {
-      long among = count(prefix);
-      long[] skips = {DrawnKey.rank(seed, among)};
-      visit(prefix, Optional.empty(), false, (key, _) -> skips[0]-- > 0 || !drawn.add(key));
-      return new DrawnKey(among, drawn.stream().findFirst());
-    }
+  /** Draws among the rows, with the tombstones. An engine would stop the partition for a scan. */
+  private DrawnKey draw(KeyDraw draw) {
     KeyTable.View all = table.contents();
-    Bytes rows = TableKeys.of(prefix);
+    Bytes rows = TableKeys.of(draw.prefix());
     long among = all.count(rows) - (rows.isEmpty() ? all.count(TableKeys.ELEMENTS) : 0);
+    List<Key> drawn = new ArrayList<>(1);
     if (among > 0) {
-      all.select(
-          rows,
-          new long[] {DrawnKey.rank(seed, among)},
-          (row, _) -> drawn.add(TableKeys.owner(row)));
+      long[] rank = {DrawnKey.rank(draw.seed(), among)};
+      all.select(rows, rank, (row, _) -> drawn.add(TableKeys.owner(row)));
     }
-    return new DrawnKey(among, drawn.stream().filter(key -> shown(key).isPresent()).findFirst());
+    return new DrawnKey(among, drawn.stream().findFirst());
   }
 
   private interface Visitor {

@@ -74,7 +74,7 @@ final class RoutedRequest implements GenerationSwitch.Routed, Consumer<Outcome> 
     return switch (operation) {
       case Operation.Steps all -> all.steps().isEmpty() && all.checks().isEmpty();
       case Operation.ReadEach(var reads) -> reads.isEmpty() || isForWholeShard(reads.getFirst());
-      case Operation.Scan _, Operation.Names _, Operation.Count _, Operation.Draw _ -> true;
+      case Operation.Scan _, Operation.Names _, Operation.Count _ -> true;
       case Operation.Coordination _, Operation.Fetch _ -> true;
       default -> false;
     };

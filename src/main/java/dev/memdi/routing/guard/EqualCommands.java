@@ -30,7 +30,6 @@ final class EqualCommands {
       case Operation.Scan _ -> Stream.of("scan", "get");
       case Operation.Names _ -> Stream.of("scan");
       case Operation.Count _ -> Stream.of("dbsize");
-      case Operation.Draw _ -> Stream.of("randomkey");
       case Operation.Elements read -> Stream.of(of(read.type(), read.query()));
       case Operation.UnchangedSince _ -> Stream.of("watch");
       case Operation.Call call -> ofArguments(call.call().words());

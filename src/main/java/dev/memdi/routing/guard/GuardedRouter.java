@@ -250,13 +250,15 @@ public final class GuardedRouter implements Router {
         .start((part, whenRead) -> view.submit(like.part(read, whenRead).inShard(part.shard())));
   }
 
-  /** Counts the keys that a listing reads, including those that the caller's patterns hide. */
-  public void countCandidates(Submission count) {
-    List<Operation> narrowed = checks.permissions().narrow(count.operation());
+  /**
+   * Counts or draws among the keys that a listing reads, even if the caller's patterns hide them.
+   */
+  public void readCandidates(Submission read) {
+    List<Operation> narrowed = checks.permissions().narrow(read.operation());
     if (narrowed.isEmpty()) {
-      count.complete(new Outcome.Done(new Result.Counted(0), new Assurance.Linearizable()));
+      read.complete(new Outcome.Done(new Result.Counted(0), new Assurance.Linearizable()));
     } else {
-      readAll(router::submit, count, narrowed, Prefixes.ALL);
+      readAll(router::submit, read, narrowed, Prefixes.ALL);
     }
   }
 

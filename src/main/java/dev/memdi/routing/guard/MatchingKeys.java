@@ -2,7 +2,6 @@ package dev.memdi.routing.guard;
 
 import dev.memdi.access.Prefixes;
 import dev.memdi.api.Database;
-import dev.memdi.api.DrawnKey;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -14,8 +13,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Lists, counts or draws only the keys that a user's patterns match. It reads pages until it finds
- * a match, because a page that ends with a forbidden key would reveal that key.
+ * Lists or counts only the keys that a user's patterns match. It reads pages until it finds a
+ * match, because a page that ends with a forbidden key would reveal that key.
  */
 final class MatchingKeys {
   private static final int PAGE = 1_000;
@@ -27,7 +26,7 @@ final class MatchingKeys {
   private long count;
   private long pages;
 
-  /** {@code read} lists, counts or draws the keys with a prefix. */
+  /** {@code read} lists or counts the keys with a prefix. */
   MatchingKeys(
       BiConsumer<Operation, Consumer<Outcome>> execution,
       Prefixes readable,
@@ -55,12 +54,6 @@ final class MatchingKeys {
   }
 
   private void arrived(Outcome outcome) {
-    if (read instanceof Operation.Draw && outcome instanceof Outcome.Done done) {
-      DrawnKey drawn =
-          DrawnKey.of(done.result()).filter(it -> readable.contains(Database.name(it)));
-      whenDone.accept(new Outcome.Done(drawn.result(), done.assurance()));
-      return;
-    }
     if (!(outcome instanceof Outcome.Done(Result.Page page, var assurance))) {
       whenDone.accept(outcome);
       return;

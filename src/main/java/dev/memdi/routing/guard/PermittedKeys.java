@@ -11,6 +11,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
+import dev.memdi.api.codec.KeyDraw;
 import dev.memdi.command.registry.KeyUses;
 import dev.memdi.command.registry.KeyUses.Use;
 import dev.memdi.command.registry.ScriptCommand;
@@ -94,8 +95,10 @@ record PermittedKeys(
       case Operation.Names(Bytes prefix, var after, int limit) ->
           each(prefix, part -> new Operation.Names(part, after, limit));
       case Operation.Count(Bytes prefix) -> each(prefix, Operation.Count::new);
-      case Operation.Draw(Bytes prefix, long seed) ->
-          each(prefix, part -> new Operation.Draw(part, seed));
+      case Operation.Fetch fetch when KeyDraw.isIn(fetch) -> {
+        KeyDraw draw = KeyDraw.of(fetch);
+        yield each(draw.prefix(), part -> new KeyDraw(part, draw.seed()).toOperation());
+      }
       default -> List.of();
     };
   }

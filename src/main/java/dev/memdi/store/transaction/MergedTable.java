@@ -324,7 +324,7 @@ public final class MergedTable implements WritableTable, LookupCounter {
   /** Draws among the stored keys with a prefix, and all others that the run may have created. */
   public DrawnKey draw(Bytes prefix, long seed) {
     if (!flushes.isEmpty()) {
-      return new DrawnKey(1, Optional.empty()); // few stored keys count, so the caller lists them
+      return DrawnKey.NONE; // few stored keys count, so the caller lists them
     }
     List<DrawnKey> parts = new ArrayList<>(List.of(DrawnKey.among(absent, seed)));
     forEachShard((copy, shard) -> {

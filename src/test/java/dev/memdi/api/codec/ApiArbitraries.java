@@ -79,7 +79,6 @@ public final class ApiArbitraries extends DomainContextBase {
             .list()
             .ofMaxSize(3)
             .map(Operation.ReadEach::new),
-        Combinators.combine(bytes(), Arbitraries.longs()).as(Operation.Draw::new),
         bytes().map(Operation.Count::new));
   }
 

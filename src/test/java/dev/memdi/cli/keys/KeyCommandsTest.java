@@ -23,6 +23,7 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.Writer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.Charset;
@@ -34,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jline.terminal.Size;
@@ -102,6 +104,34 @@ class KeyCommandsTest {
     assertThat(ended.out()).isEmpty();
     assertThat(ended.code()).isEqualTo(1);
     return ended.err().strip();
+  }
+
+  /** A program reads the list, and replaces each job by one with a higher name. */
+  @Test
+  void aListEndsAlthoughItsReaderAddsKeysAheadOfIt() {
+    int first = 100_000;
+    int jobs = 150;
+    var store = cluster.keyValues(0);
+    IntFunction<Key> job = n -> Key.utf8("queued:" + (first + n));
+    IntStream.range(0, jobs).forEach(n -> store.texts().set("queued:" + (first + n), "1"));
+    Writer reader =
+        new StringWriter() {
+          private int done;
+
+          @Override
+          public void flush() {
+            for (long lines = toString().lines().count(); lines > 0; lines--) {
+              assertThat(done).isLessThan(20_000);
+              var _ = store.delete(job.apply(done));
+              store.texts().set("queued:" + (first + jobs + done++), "1");
+            }
+            getBuffer().setLength(0);
+          }
+        };
+    var command = CliCommand.create(Map.of("MEMDI_URL", url), "keys");
+    command.setOut(new PrintWriter(reader, true));
+    assertThat(command.execute("keys", "queued:*")).isZero();
+    cli("keys", "queued:*").lines().forEach(store.texts()::delete);
   }
 
   /** Returns all bytes that a command writes to its standard output. */

@@ -11,7 +11,6 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandContext;
-import dev.memdi.command.StepAnswers;
 import dev.memdi.command.registry.DataCommands;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -141,7 +140,7 @@ class ScanCommandsTest implements KeyPages {
   }
 
   @Override
-  public void elements(Step page, Consumer<StepAnswers> next) {
+  public void elements(Step page, Consumer<Result.Elements> next) {
     throw new UnsupportedOperationException();
   }
 

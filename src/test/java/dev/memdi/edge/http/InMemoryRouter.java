@@ -287,8 +287,7 @@ public final class InMemoryRouter extends FakeRouter {
 
   private Result read(Operation.Read read) {
     return switch (read) {
-      case Operation.Fetch _, Operation.Draw _ ->
-          throw new IllegalArgumentException("not modelled");
+      case Operation.Fetch _ -> throw new IllegalArgumentException("not modelled");
       case Operation.Call _ -> throw new IllegalArgumentException("commands are not modelled");
       case Operation.Get get -> of(get.key()).get(get.key());
       case Operation.GetVersions versions ->

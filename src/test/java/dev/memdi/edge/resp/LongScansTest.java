@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp;
 
 import static dev.memdi.edge.resp.KeyReaders.write;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.command.WireReply;
@@ -104,6 +105,20 @@ class LongScansTest {
         assertThat(names(way.call(client, "HSCAN h 0 MATCH z COUNT 9999")))
             .containsExactly("z", "3");
       }
+    }
+  }
+
+  /** The leader's node answers each slice at once, on the thread that asks for it. */
+  @Test
+  @Tag("long")
+  void examinesAMillionMembersInOneCall() {
+    try (RespNode node = RespNode.start(1, "memdi.limits.scan = 1");
+        RawRespClient client = node.raw(0)) {
+      String members = IntStream.range(0, 1000).mapToObj(i -> "#:" + i).collect(joining(" "));
+      write(client, "SADD s " + members, 0, 1000);
+      client.call("SADD", "s", "z");
+      assertThat(names(KeyReaders.ALONE.call(client, "SSCAN s 0 MATCH *z COUNT 9999999")))
+          .containsExactly("z");
     }
   }
 

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -65,6 +66,59 @@ class RandomChoicesTest {
       write(client, "SET gone:# 1", 0, 100);
       write(client, "DEL gone:#", 0, 100);
       assertUniform(KeyReaders.ALONE.call(client, "RANDOMKEY", DRAWS));
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void leaderlessKeysInRocksDbHaveEqualChances(@TempDir Path data) {
+    String keyspace = "{name = carts, mode = leaderless, durability = async, engine = rocksdb}";
+    String settings =
+        "memdi.node.data = \"%s\"\nmemdi.keyspaces = [{name = default}, %s]"
+            .formatted(data, keyspace);
+    try (RespNode node = RespNode.start(1, settings);
+        RawRespClient client = node.raw(0)) {
+      assertThat(client.call("CLIENT", "KEYSPACE", "carts")).isEqualTo("+OK");
+      fill(client, "SET @ 1");
+      assertUniform(KeyReaders.ALONE.call(client, "RANDOMKEY", DRAWS));
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void withRedirectsANodeDrawsAmongTheKeysThatItLists() {
+    try (RespNode nodes = RespNode.startRedirecting(3)) {
+      for (int node = 0; node < 3; node++) {
+        try (RawRespClient client = nodes.raw(node)) {
+          client.call("CLUSTER", "SLOTS");
+          IntStream.range(0, 30).forEach(i -> client.call("SET", "key:" + i, "1"));
+          List<WireReply> own = KeyReaders.ALONE.call(client, "KEYS *").items();
+          assertThat(own).hasSizeBetween(1, 29);
+          assertThat(KeyReaders.ALONE.call(client, "RANDOMKEY", DRAWS))
+              .extracting(WireReply::text)
+              .hasSameElementsAs(own.stream().map(WireReply::text).toList());
+        }
+      }
+    }
+  }
+
+  @Test
+  void findsTheOnlyKeyAmongExpiredAndForbiddenOnes() {
+    try (RespNode node = RespNode.sharedOne();
+        RawRespClient admin = node.raw(0);
+        RawRespClient user = node.raw(0)) {
+      admin.call("ACL SETUSER finder on >word ~*:own +randomkey".split(" "));
+      user.call("AUTH", "finder", "word");
+      write(admin, "SET key:# 1", 0, 3000);
+      assertThat(user.call("RANDOMKEY")).isEqualTo("nil");
+      admin.call("SET", "key:1:own", "1");
+      assertThat(user.call("RANDOMKEY")).isEqualTo("key:1:own");
+      write(admin, "PEXPIRE key:# 1", 0, 3000);
+      Await.that("the expiry", () -> admin.call("DBSIZE").equals(":1"));
+      for (KeyReaders way : KeyReaders.values()) {
+        assertThat(way.call(admin, "RANDOMKEY").text()).isEqualTo("key:1:own");
+      }
+      admin.call("ACL", "DELUSER", "finder");
     }
   }
 

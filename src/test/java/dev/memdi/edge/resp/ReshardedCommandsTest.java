@@ -37,6 +37,7 @@ class ReshardedCommandsTest {
               threads.submit(() -> repeat(0, (client, n) -> setInOrder(client, "c", "d", n))),
               threads.submit(() -> repeat(1, (client, _) -> readInReverse(client))),
               threads.submit(() -> repeat(2, ReshardedCommandsTest::count)),
+              threads.submit(() -> repeat(2, (client, _) -> draw(client))),
               threads.submit(() -> repeat(1, ReshardedCommandsTest::transfer)));
       try {
         IntStream.of(4, 3, 1).forEach(this::reshard);
@@ -57,6 +58,10 @@ class ReshardedCommandsTest {
       }
       round.accept(client, n + 1);
     }
+  }
+
+  private static void draw(RawRespClient client) {
+    assertThat(run(client, "SELECT 1", "SET only 1", "RANDOMKEY")).endsWith("only");
   }
 
   private static void setInOrder(RawRespClient client, String first, String second, long n) {

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.CollectionType;
-import dev.memdi.api.DrawnKey;
 import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -163,11 +162,6 @@ class EngineTableTest implements Clock {
     for (Operation.Read read : all) {
       assertThat(read(inEngine, read)).as("%s", read).isEqualTo(read(inHeap, read));
     }
-    var names = new Operation.Names(Bytes.EMPTY, Optional.empty(), 100);
-    List<Key> shown =
-        ((Result.Page) read(inHeap, names)).entries().stream().map(Result.Entry::key).toList();
-    assertThat(DrawnKey.of(read(inEngine, new Operation.Draw(Bytes.EMPTY, index))))
-        .isEqualTo(DrawnKey.among(shown, index));
     assertThat(inEngine.nextDeadline()).isEqualTo(inHeap.nextDeadline());
     assertThat(differences).containsOnly(0);
   }

@@ -64,7 +64,6 @@ class EqualCommandsTest {
     assertNeeds("exists", new Operation.Contains(KEY));
     assertNeeds("scan get", new Operation.Scan(NAME, Optional.empty(), 1));
     assertNeeds("scan", new Operation.Names(NAME, Optional.empty(), 1));
-    assertNeeds("randomkey", new Operation.Draw(NAME, 1));
     assertNeeds("dbsize", new Operation.Count(NAME));
     assertNeeds("watch", new Operation.UnchangedSince(List.of(KEY), Revision.NONE));
     assertNeeds("get exists", new Step.Look(KEY), new Step.Peek(KEY));

@@ -13,6 +13,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.api.codec.KeyDraw;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.command.CommandException;
@@ -31,11 +32,12 @@ import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.OutcomeCollector;
 import dev.memdi.routing.OutcomeCollector.Part;
 import dev.memdi.routing.Pacing;
-import dev.memdi.routing.Router;
 import dev.memdi.routing.Submission;
 import dev.memdi.routing.command.CommandBatch;
+import dev.memdi.routing.guard.GuardedRouter;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -129,14 +131,13 @@ final class ConnectionPages implements KeyPages {
     read(new Operation.Names(stored, after, limit), result -> next.accept((Result.Page) result));
   }
 
+  /** A shard may answer at once, so without the worker all slices would nest on the loop. */
   @Override
-  public void elements(Step page, Consumer<StepAnswers> next) {
-    submit(
+  public void elements(Step page, Consumer<Result.Elements> next) {
+    Executor worker = call.backend().worker();
+    read(
         ((Step.Inspect) page).read(),
-        outcome -> {
-          StepAnswers answer = new StepAnswers(outcome);
-          ifDone(answer, () -> next.accept(answer));
-        });
+        it -> worker.execute(() -> next.accept((Result.Elements) it)));
   }
 
   @Override
@@ -155,13 +156,24 @@ final class ConnectionPages implements KeyPages {
     return Feature.KEY_ORDER.isIn(call.router().level());
   }
 
+  /** A draw ignores locks, expiry, patterns and a resharding, so a listing confirms its key. */
   @Override
   public void draw(int database, long seed, Consumer<DrawnKey> next) {
-    if (call.client().router().checks().hidesAll(Database.prefix(database))) {
-      next.accept(DrawnKey.NONE);
-      return;
-    }
-    read(new Operation.Draw(Database.prefix(database), seed), it -> next.accept(DrawnKey.of(it)));
+    read(
+        new KeyDraw(Database.prefix(database), seed).toOperation(),
+        result -> {
+          DrawnKey drawn = KeyDraw.drawn(result);
+          if (drawn.key().isEmpty()) {
+            next.accept(drawn);
+            return;
+          }
+          Consumer<Result.Page> confirm =
+              page ->
+                  next.accept(
+                      drawn.filter(
+                          key -> page.entries().stream().anyMatch(it -> it.key().equals(key))));
+          names(database, Database.name(drawn.key().get()), Optional.empty(), 1, confirm);
+        });
   }
 
   @Override
@@ -254,7 +266,15 @@ final class ConnectionPages implements KeyPages {
         && call.backend().redirection().dividesKeysFor(call.client())) {
       readOwnShards(operation, next);
     } else {
-      call.router().submit(submission(operation, next));
+      route(call.client().router(), submission(operation, next));
+    }
+  }
+
+  private static void route(GuardedRouter router, Submission submission) {
+    if (KeyDraw.isIn(submission.operation())) {
+      router.readCandidates(submission);
+    } else {
+      router.submit(submission);
     }
   }
 
@@ -266,7 +286,7 @@ final class ConnectionPages implements KeyPages {
   }
 
   private void readOwnShards(Operation read, Consumer<Outcome> next) {
-    Router router = call.router().pinned();
+    GuardedRouter router = call.client().router().pinned();
     List<Integer> shards;
     try {
       shards = call.backend().redirection().shardsToList(router.keyspace(), call.client());
@@ -275,12 +295,8 @@ final class ConnectionPages implements KeyPages {
       return;
     }
     if (shards.isEmpty()) {
-      Result none =
-          switch (read) {
-            case Operation.Count _ -> new Result.Counted(0);
-            case Operation.Draw _ -> DrawnKey.NONE.result();
-            default -> new Result.Page(List.of(), false);
-          };
+      boolean counts = read instanceof Operation.Count;
+      Result none = counts ? new Result.Counted(0) : new Result.Page(List.of(), false);
       next.accept(new Outcome.Done(none, new Assurance.Linearizable()));
       return;
     }
@@ -294,7 +310,7 @@ final class ConnectionPages implements KeyPages {
         };
     List<Part> parts = shards.stream().map(shard -> new Part(shard, read, List.of())).toList();
     new OutcomeCollector(read, parts, replyBytes(), joined)
-        .start((part, whenDone) -> router.submit(submission(read, whenDone).inShard(part.shard())));
+        .start((part, whenDone) -> route(router, submission(read, whenDone).inShard(part.shard())));
   }
 
   private void ifDone(StepAnswers answers, Runnable next) {

@@ -90,7 +90,7 @@ final class OneMoment implements Runnable {
             lock();
           }
         });
-    call.client().router().countCandidates(pages.submission(count, next));
+    call.client().router().readCandidates(pages.submission(count, next));
   }
 
   /** Gives up the first list, since the coordinator's reply may need its memory. */

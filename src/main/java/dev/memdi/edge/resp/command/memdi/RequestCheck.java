@@ -69,10 +69,6 @@ record RequestCheck(Limits limits) {
       return Optional.of(
           RefusalKind.OTHER.with("steps are not served over the network: use a batch"));
     }
-    if (operation instanceof Operation.Draw) { // its count includes keys that the user may not read
-      return Optional.of(
-          RefusalKind.OTHER.with("draws are not served over the network: use RANDOMKEY"));
-    }
     int parts =
         switch (operation) {
           case Operation.Batch batch -> Math.max(batch.checks().size(), batch.changes().size());
