@@ -1,6 +1,5 @@
 package dev.memdi.edge.resp;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Memdi;
@@ -21,8 +20,7 @@ import dev.memdi.routing.Submission;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
-import java.net.InetAddress;
-import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -201,9 +199,9 @@ class PipelineOrderTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1ms, 1", "1m, 99"})
-  void dividedPipelineOfAClientThatHasGoneEndsAfterItsTimeout(String timeout, int executed)
-      throws Exception {
+  @CsvSource({"true, 1ms, 1", "true, 1m, 99", "false, 1ms, 99"})
+  void dividedPipelineEndsAfterItsTimeoutOnlyIfItsClientWasKilled(
+      boolean killed, String timeout, int executed) throws Exception {
     CompletableFuture<Void> gone = new CompletableFuture<>();
     AtomicInteger singles = new AtomicInteger();
     Router dividing =
@@ -221,25 +219,22 @@ class PipelineOrderTest {
               submission.refuse(new Refusal.TooLarge("the batch", 2, 1));
             } else {
               singles.incrementAndGet();
-              var _ = gone.thenRun(() -> router.submit(submission));
+              var _ = gone.thenRun(() -> router.submit(submission.within(Duration.ofMinutes(1))));
             }
           }
         };
     String settings = "memdi.requests.timeout = " + timeout;
     int port = RespNode.serve(node, settings, new Routers(List.of(dividing)), FixedAccess.OPEN);
-    try (Socket client = new Socket(InetAddress.getLoopbackAddress(), port)) {
-      client.getOutputStream().write("INCR %s\r\n".formatted(job).repeat(99).getBytes(UTF_8));
+    try (RawRespClient client = new RawRespClient(port);
+        RawRespClient observer = new RawRespClient(port)) {
+      client.write("INCR %s\r\n".formatted(job).repeat(99));
       Await.success("the first command", () -> assertThat(singles).hasValue(1));
-      client.setSoLinger(true, 0); // a reset
-    }
-    try (RawRespClient observer = new RawRespClient(port)) {
-      AtomicInteger own = new AtomicInteger();
-      Await.success(
-          "the reset",
-          () -> {
-            own.incrementAndGet();
-            return assertThat(observer.call("CLIENT", "LIST")).hasLineCount(1);
-          });
+      AtomicInteger own = new AtomicInteger(killed ? 1 : 0);
+      if (killed) {
+        assertThat(observer.call("CLIENT", "KILL", "TYPE", "normal")).isEqualTo(":1");
+      } else {
+        client.leave(true);
+      }
       gone.complete(null);
 
       Await.success(
