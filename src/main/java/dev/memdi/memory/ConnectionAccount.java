@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What one connection holds, in any protocol: its requests, replies and state. It also notices a
- * client without progress. {@link OpenConnections} closes clients by both. Thread-safe.
+ * client without progress. {@link ConnectionAccounts} closes clients by both. Thread-safe.
  */
 public final class ConnectionAccount {
   /** A client is slow if it moves less than {@link #PROGRESS} bytes in this many checks. */
@@ -38,7 +38,7 @@ public final class ConnectionAccount {
   volatile boolean isWatched;
   volatile int checks; // since its last progress
 
-  private final OpenConnections all;
+  private final ConnectionAccounts all;
   private final Reservation state;
   private final Reservation anonymousState; // apart, so that strangers can't take that of users
   private final Reservation unsent;
@@ -194,8 +194,11 @@ public final class ConnectionAccount {
     if (input != null) {
       input.checked(received == 0, awaitsClient);
     }
-    if (input != null && awaitsReader && socket.moved() == movedAtCheck) {
-      input.source.readsNothing();
+    if (awaitsReader
+        && socket.moved() == movedAtCheck
+        && input != null
+        && input.source instanceof Intake.PipelineSource source) {
+      source.readsNothing();
     }
     movedAtCheck = socket.moved();
     all.unwatchIfIdle(this);
@@ -204,8 +207,10 @@ public final class ConnectionAccount {
   /** Its replies count as free at once, so that the next client is closed only if necessary. */
   void evict(@Nullable Use use, long bytes) {
     Intake input = intake;
-    if (use == Use.PIPELINES && input != null) { // it tells its client, and then closes itself
-      socket.onLoop(input.source::dropBacklog);
+    if (use == Use.PIPELINES
+        && input != null
+        && input.source instanceof Intake.PipelineSource source) {
+      socket.onLoop(source::dropBacklog); // it tells its client, and then closes itself
       return;
     }
     long own = unsent.bytes() + queued.bytes();

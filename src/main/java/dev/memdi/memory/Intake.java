@@ -31,12 +31,15 @@ public final class Intake {
 
     /** Whether its requests can't end before the client sends more. */
     boolean awaitsSender();
+  }
 
+  /** A connection that keeps a backlog. */
+  public interface PipelineSource extends Source {
     /** Its client has read nothing since the last check. */
-    default void readsNothing() {}
+    void readsNothing();
 
     /** Its backlog must go, since the client reads too little and the memory is full. */
-    default void dropBacklog() {}
+    void dropBacklog();
   }
 
   volatile long held;

@@ -42,7 +42,7 @@ public final class MemoryAccount implements Extension {
   private final List<ChildAccount> children =
       Stream.of(Use.values()).map(use -> new ChildAccount(this, use)).toList();
 
-  private final OpenConnections connections = new OpenConnections(this);
+  private final ConnectionAccounts connections = new ConnectionAccounts(this);
   private final HeapGuard guard = new HeapGuard(this);
   private final AtomicBoolean checking = new AtomicBoolean();
   private volatile MemoryRules rules;
@@ -258,7 +258,7 @@ public final class MemoryAccount implements Extension {
     return guard;
   }
 
-  public OpenConnections connections() {
+  public ConnectionAccounts connections() {
     return connections;
   }
 

@@ -8,8 +8,8 @@
  *       use.
  *   <li>A {@link dev.memdi.memory.Reservation} pays a child for one thing.
  *   <li>A {@link dev.memdi.memory.ConnectionAccount} holds those of one connection, and its {@link
- *       dev.memdi.memory.Intake} pauses the input. {@link dev.memdi.memory.OpenConnections} closes
- *       clients.
+ *       dev.memdi.memory.Intake} pauses the input. {@link dev.memdi.memory.ConnectionAccounts}
+ *       closes clients.
  *   <li>{@link dev.memdi.memory.HeapGuard} is the last guard, on the real heap.
  * </ul>
  */

@@ -2,9 +2,9 @@ package dev.memdi.routing;
 
 import dev.memdi.config.Settings;
 import dev.memdi.memory.ChildAccount;
+import dev.memdi.memory.ConnectionAccounts;
 import dev.memdi.memory.HeapGuard;
 import dev.memdi.memory.MemoryAccount;
-import dev.memdi.memory.OpenConnections;
 import dev.memdi.memory.Reservation;
 import dev.memdi.memory.Use;
 import java.time.Duration;
@@ -38,7 +38,7 @@ public final class ClientMemory implements Extension {
 
   private final MemoryAccount account;
   private final ChildAccount child;
-  private final OpenConnections connections;
+  private final ConnectionAccounts connections;
   private final ChildAccount ofModerate;
   private final ChildAccount ofLarge;
   private final Executor later;

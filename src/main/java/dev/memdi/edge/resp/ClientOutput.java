@@ -28,7 +28,7 @@ final class ClientOutput {
   /** What a client must read or send in each {@code slow-reader} period. */
   private static final int PROGRESS = 1 << 20;
 
-  /** The time in which a client can end a refused pipeline, and begin to read the error. */
+  /** Replaces that period once its pipeline is refused, so that the client learns it soon. */
   private static final Duration AFTER_REFUSAL = Duration.ofSeconds(3);
 
   private final RespBackend backend;
@@ -137,6 +137,7 @@ final class ClientOutput {
   /** Drops the rest of a pipeline. The client gets the earlier replies and an error. */
   void refuseBacklog() {
     inbox.dropForLackOfMemory();
+    gracefulClose.expectInput();
     endStall();
     watchStall(AFTER_REFUSAL);
   }
@@ -150,7 +151,7 @@ final class ClientOutput {
             return;
           }
           if (output.moved() + inbox.received() - before >= PROGRESS) {
-            watchStall(backend.settings().node().resp().slowReader());
+            watchStall(period);
           } else {
             disconnect(
                 "has not read its replies for %d ms, and %d bytes of its requests are waiting"

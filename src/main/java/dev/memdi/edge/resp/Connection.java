@@ -57,7 +57,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     OTHER_NODES,
     CLOSED,
     PUBLISH_RATE,
-    /** See {@link dev.memdi.memory.OpenConnections#isOverrun}. */
+    /** See {@link dev.memdi.memory.ConnectionAccounts#isOverrun}. */
     EVICTED_CLIENTS,
     /** The next command needs a permission that depends on users which the node has not read. */
     USERS,
@@ -118,7 +118,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   /** What the {@link Intake} asks and tells. */
-  private final class Input implements Intake.Source {
+  private final class Input implements Intake.PipelineSource {
     @Override
     public void resume() {
       updateReading(opened(active));

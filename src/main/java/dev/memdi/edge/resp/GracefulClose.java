@@ -154,6 +154,11 @@ final class GracefulClose {
     }
   }
 
+  /** Much input may still be on its way when the output closes. */
+  void expectInput() {
+    isActive = true;
+  }
+
   /** Whether the output is closed. */
   boolean isOver() {
     return over;

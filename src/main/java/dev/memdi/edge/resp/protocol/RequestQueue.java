@@ -37,6 +37,9 @@ public final class RequestQueue {
   /** The heap of a piece of the backlog beside its bytes. */
   private static final int PIECE_BYTES = 32;
 
+  /** A client may send this much behind an error before it must read that. */
+  private static final int MAX_DROPPED = 64 << 20;
+
   /** The requests of a handshake, up to the one that authenticates. */
   private static final int OPENING_REQUESTS = 8;
 
@@ -78,6 +81,7 @@ public final class RequestQueue {
   private Deque<byte[]> backlog = new ArrayDeque<>(0); // one array would be copied to grow
   private long backlogBytes;
   private long received;
+  private long dropped;
 
   // sizes in bytes; written by the connection's thread, read by any
   private final AtomicLong waiting = new AtomicLong(); // parsed requests
@@ -146,6 +150,7 @@ public final class RequestQueue {
   /** See {@link #shouldRead} for {@code clientReadsReplies}. */
   public void append(ByteBuf more, boolean clientReadsReplies) {
     if (protocolError != null || closed) {
+      dropped += more.readableBytes();
       return;
     }
     int arrived = more.readableBytes();
@@ -179,9 +184,9 @@ public final class RequestQueue {
     return backlogBytes + (long) PIECE_BYTES * backlog.size();
   }
 
-  /** The bytes that it has accepted so far. */
+  /** The bytes that count as the client's progress. */
   public long received() {
-    return received;
+    return received + Math.min(dropped, MAX_DROPPED);
   }
 
   /** Strangers get no place in the queue of users, so their input can't wait. */
@@ -462,6 +467,9 @@ public final class RequestQueue {
    * {@link #readsNothing} may exceed the limit for that.
    */
   public boolean shouldRead(boolean clientReadsReplies) {
+    if (TOO_LONG.equals(protocolError)) {
+      return true; // unread input would reset the connection before the client has the error
+    }
     return (clientReadsReplies || pausing)
         ? !behind && !isFull()
         : unparsed() < maxUnparsed || (removed == removedAtStall && !backlog.isEmpty());

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * strangers first, and then the largest, where a client without progress counts many times.
  * Thread-safe. Small requests and replies never take its lock.
  */
-public final class OpenConnections {
+public final class ConnectionAccounts {
   /** A connection may always retain less. */
   private static final int MIN_RECALLED = 16 << 10;
 
@@ -37,7 +37,7 @@ public final class OpenConnections {
   private long unfreed; // by evicted clients whose loops have yet to close them
   private volatile boolean isOverrun;
 
-  OpenConnections(MemoryAccount node) {
+  ConnectionAccounts(MemoryAccount node) {
     this.node = node;
     ChildAccount replies = node.child(Use.REPLIES);
     unsent = replies.part(replies::limit, () -> false);
