@@ -147,7 +147,6 @@ public final class Memdi implements Extension {
     this.board =
         new StatusBoard(id, version(), settings.cluster(), memory, new SystemClock(), meters);
     NodeStatistics.of(system).countKeysBy(board);
-    board.countLookupsIn(NodeStatistics.of(system)::lookedUp);
     Pace.Load.of(system.classicSystem()).countRequestsBy(NodeStatistics.of(system)::requests);
     NodeMeters.register(NodeStatistics.of(system), meters);
     ClientMemory clientMemory = ClientMemory.of(system, settings);

@@ -102,7 +102,8 @@ final class BatchRun implements MergedTable.Shards {
         execute(request);
       }
     }
-    counts().add(table.counting(context.host().lookups()));
+    var home = context.host().replica(context.home());
+    home.ifPresent(replica -> counts().add(table.counting(replica.lookups())));
     return answered;
   }
 

@@ -28,7 +28,6 @@ import dev.memdi.store.StateMachine;
 import dev.memdi.store.StoreBounds;
 import dev.memdi.store.StoreListener;
 import dev.memdi.store.capacity.DataMemory;
-import dev.memdi.store.eviction.LookupCounter;
 import dev.memdi.store.transaction.CommitRules;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -464,11 +463,6 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
         committed = true;
       }
       setup.listener.coordinated(setup.firstShard + home, event, times);
-    }
-
-    @Override
-    public LookupCounter lookups() {
-      return setup.listener;
     }
 
     private <T> Consumer<T> onThread(Consumer<T> callback) {

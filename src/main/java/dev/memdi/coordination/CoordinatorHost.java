@@ -7,7 +7,6 @@ import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.store.PublishedTable;
-import dev.memdi.store.eviction.LookupCounter;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -82,11 +81,6 @@ interface CoordinatorHost {
 
   /** Reports events for the metrics. */
   void count(CoordinatorEvent event, int times);
-
-  /** Counts the hits and misses of a batch. */
-  default LookupCounter lookups() {
-    return (_, _) -> {};
-  }
 
   /** Any thread may call it. */
   void schedule(Duration delay, Runnable task);

@@ -27,7 +27,6 @@ import dev.memdi.store.StateMachine;
 import dev.memdi.store.StoreListener;
 import dev.memdi.store.capacity.DataMemory;
 import dev.memdi.store.capacity.KeyspaceUse;
-import dev.memdi.store.eviction.LookupCounter;
 import dev.memdi.store.search.IndexStatus;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.ShardLock;
@@ -119,7 +118,6 @@ final class ReplicaBoard implements StoreListener {
   private volatile TtlCounts ttls = new TtlCounts();
   private final LongAdder expired; // of the node
   private final LongAdder evicted;
-  private final LookupCounter lookups;
   private long expiredBefore; // in the store, before its latest entries
   private long evictedBefore;
   private final DataMemory.Share memory;
@@ -130,14 +128,7 @@ final class ReplicaBoard implements StoreListener {
   private final LeaderReports reports;
   private final SnapshotTransfers copies;
 
-  ReplicaBoard(
-      int shard,
-      DataMemory memory,
-      Clock clock,
-      LongAdder expired,
-      LongAdder evicted,
-      LookupCounter lookups) {
-    this.lookups = lookups;
+  ReplicaBoard(int shard, DataMemory memory, Clock clock, LongAdder expired, LongAdder evicted) {
     this.evicted = evicted;
     this.expired = expired;
     this.shard = shard;
@@ -256,7 +247,6 @@ final class ReplicaBoard implements StoreListener {
 
   @Override
   public void applying(StateMachine state) {
-    state.accesses().counter = lookups;
     if (locked != null) {
       appliesUnderLock = true;
     }

@@ -38,7 +38,6 @@ import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.store.StoreListener;
 import dev.memdi.store.capacity.DataMemory;
 import dev.memdi.store.capacity.KeyspaceUse;
-import dev.memdi.store.eviction.LookupCounter;
 import dev.memdi.store.search.IndexStatus;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -83,7 +82,6 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   private final LongAdder returnedElements = new LongAdder();
   private final LongAdder expired = new LongAdder();
   private final LongAdder evicted = new LongAdder();
-  private volatile LookupCounter lookups = (_, _) -> {};
   private volatile @Nullable EngineMeters engines;
   private volatile Optional<Seats> catalogAssignment = Optional.empty();
   private volatile boolean hadCatalog;
@@ -252,7 +250,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   }
 
   private Shard shard(int number, Keyspace keyspace) {
-    ReplicaBoard replica = new ReplicaBoard(number, memory, clock, expired, evicted, this);
+    ReplicaBoard replica = new ReplicaBoard(number, memory, clock, expired, evicted);
     return new Shard(
         keyspace,
         replica,
@@ -290,7 +288,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   private ReplicaBoard board(int shard) {
     Shard found = shard(shard);
     return found == null
-        ? new ReplicaBoard(shard, new DataMemory(0), clock, expired, evicted, this)
+        ? new ReplicaBoard(shard, new DataMemory(0), clock, expired, evicted)
         : found.replica();
   }
 
@@ -310,15 +308,6 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
       own.replica().stepped(before, input, step);
       own.meters().stepped(before, input, step);
     }
-  }
-
-  public void countLookupsIn(LookupCounter counter) {
-    lookups = counter;
-  }
-
-  @Override
-  public void lookedUp(long hits, long misses) {
-    lookups.lookedUp(hits, misses);
   }
 
   @Override

@@ -11,6 +11,7 @@ import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.resharding.ShardLifecycle;
 import dev.memdi.store.eviction.Evictor;
 import dev.memdi.store.eviction.KeyAccesses;
+import dev.memdi.store.eviction.LookupCounter;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.ShardLock;
 import dev.memdi.table.BPlusTree;
@@ -70,6 +71,7 @@ public final class PublishedTable {
   private volatile boolean busy;
   private volatile boolean abandoned;
   private volatile Evictor.@Nullable Demand demand;
+  private volatile LookupCounter lookups = (_, _) -> {};
 
   /** The state after everything up to {@code appliedIndex} was applied. */
   public static final class View {
@@ -417,6 +419,15 @@ public final class PublishedTable {
 
   Evictor.@Nullable Demand demand() {
     return demand;
+  }
+
+  /** Must be called before the store starts. */
+  public void countLookupsIn(LookupCounter counter) {
+    lookups = counter;
+  }
+
+  public LookupCounter lookups() {
+    return lookups;
   }
 
   boolean isFull(StateMachine state) {

@@ -319,7 +319,7 @@ public final class StateMachine implements WaitedKeys.Source {
   }
 
   /** The use of keys. It is not replicated, so no write may depend on it. */
-  public KeyAccesses accesses() {
+  KeyAccesses accesses() {
     return executor.transaction().accesses();
   }
 

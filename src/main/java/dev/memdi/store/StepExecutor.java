@@ -77,6 +77,7 @@ final class StepExecutor {
     List<Result> results = new ArrayList<>(write.steps().size());
     long answered = 0;
     long large = 0; // a part of these
+    Step previous = null;
     for (Step step : write.steps()) {
       Optional<Result> failure = Step.failNext(write.steps(), results);
       if (failure.isPresent()) {
@@ -85,6 +86,10 @@ final class StepExecutor {
       }
       int before = transaction.size();
       long writtenBefore = transaction.memory().written();
+      if (!(isOnStrings(step) && previous instanceof Step.Look)) { // GETEX is one use, in two steps
+        transaction.endStep();
+      }
+      previous = step;
       transaction.beginStep(step, true);
       Result result =
           switch (checkCapacity(step, transaction.bounded(step(step, answered)), before)) {
@@ -92,7 +97,6 @@ final class StepExecutor {
             case Outcome.Refused refused -> new Result.Failed(refused.refusal());
             case Outcome.Unknown unknown -> throw new IllegalStateException(unknown.why());
           };
-      transaction.endStep();
       if (result instanceof Result.Failed(Refusal.TooLarge excess)
           && excess.kind() == RefusalKind.LARGE_MEMORY) {
         long limit = transaction.memory().limit();
@@ -125,6 +129,10 @@ final class StepExecutor {
     }
     Outcome overshoot = transaction.overshoot();
     return overshoot == null ? WriteTransaction.done(new Result.Many(results)) : overshoot;
+  }
+
+  private static boolean isOnStrings(Step step) {
+    return (step instanceof Step.AsOf timed ? timed.step() : step) instanceof Step.OnStrings;
   }
 
   /** An edge sends a refused pipeline again in parts, so no command fails for its neighbours. */

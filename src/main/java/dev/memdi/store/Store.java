@@ -247,6 +247,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
     this.session = session;
     this.publishedTable = publishedTable;
     this.state = new StateMachine(shard, bounds.historyBytes(), rules, table);
+    state.accesses().counter = publishedTable.lookups();
     state.limitMemory(bounds.commandMemory().getAsLong());
     ActorRef<Command> self = context.getSelf();
     publishedTable.runTableTasksBy(

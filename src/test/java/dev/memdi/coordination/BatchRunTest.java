@@ -9,10 +9,10 @@ import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.command.Scripts;
 import dev.memdi.store.StoreRules;
-import dev.memdi.store.eviction.LookupCounter;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -54,8 +54,8 @@ class BatchRunTest {
             getClass().getClassLoader(),
             new Class<?>[] {CoordinatorHost.class},
             (_, method, _) -> {
-              if (method.getName().equals("lookups")) {
-                return (LookupCounter) (hits, misses) -> assertThat(hits + misses).isZero();
+              if (method.getName().equals("replica")) {
+                return Optional.empty();
               }
               assertThat(method.getName()).isIn("millis", "epochMicros");
               now += MILLIS_PER_REQUEST;

@@ -1,5 +1,6 @@
 package dev.memdi.command.registry;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Key;
 import dev.memdi.api.Step;
@@ -50,12 +51,8 @@ public final class KeyLookups {
       case "memory|usage" -> List.of();
       case "getdel", "getex", "getset", "pfmerge" -> call.keys();
       case "xack", "xackdel", "xautoclaim", "xclaim", "xreadgroup" -> call.keys();
-      case "set" ->
-          call.words().stream()
-                  .skip(3)
-                  .anyMatch(it -> it.length() == 3 && Arguments.lower(it).equals("get"))
-              ? call.keys()
-              : List.of();
+      case "set" -> has(call, 3, "get") ? call.keys() : List.of();
+      case "bitfield" -> has(call, 2, "set") || has(call, 2, "incrby") ? List.of() : call.keys();
       case String _ when !command.has(DataCommand.Trait.WRITE) -> call.keys();
       case String _ when command.keys().isOneKey() -> List.of();
       default ->
@@ -64,5 +61,15 @@ public final class KeyLookups {
               .map(use -> call.key(use.position()))
               .toList();
     };
+  }
+
+  private static boolean has(CommandCall call, int from, String option) {
+    for (int at = from; at < call.words().size(); at++) {
+      Bytes word = call.words().get(at);
+      if (word.length() == option.length() && Arguments.lower(word).equals(option)) {
+        return true;
+      }
+    }
+    return false;
   }
 }

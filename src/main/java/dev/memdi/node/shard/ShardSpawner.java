@@ -384,6 +384,7 @@ public final class ShardSpawner {
             .withLoopWork(parts.settings().store().loopWork())
             .withChunkBytes(parts.settings().raft().snapshot().chunkBytes());
     return (shard, proposer, publishedTable) -> {
+      publishedTable.countLookupsIn(NodeStatistics.of(context.getSystem())::lookedUp);
       StoreListener board = parts.storeListeners().apply(shard);
       StoreListener counting = use.listener(shard, board);
       return Store.create(

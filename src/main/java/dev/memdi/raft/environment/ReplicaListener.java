@@ -7,12 +7,11 @@ import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.store.capacity.KeyspaceUse;
-import dev.memdi.store.eviction.LookupCounter;
 import java.util.List;
 import java.util.Optional;
 
 /** Observes every step of a replica: for status, metrics and the simulator's invariants. */
-public interface ReplicaListener extends LookupCounter {
+public interface ReplicaListener {
   /** Called on the replicator's thread after a step and before its effects. */
   void stepped(int shard, RaftCore before, Input input, StepResult step);
 
@@ -72,7 +71,4 @@ public interface ReplicaListener extends LookupCounter {
    * The coordinator at this replica has had that event several times. It calls on its own thread.
    */
   default void coordinated(int shard, CoordinatorEvent event, int times) {}
-
-  @Override
-  default void lookedUp(long hits, long misses) {}
 }

@@ -113,19 +113,15 @@ public record ShardEffects(
   }
 
   public ShardEffects(FreezeChange freeze) {
-    this(
-        0, List.of(), Optional.empty(), List.of(), Optional.of(freeze), Optional.empty(), Map.of());
+    this(Optional.of(freeze), Optional.empty());
+  }
+
+  private ShardEffects(Optional<FreezeChange> freeze, Optional<ShardGeneration> successor) {
+    this(0, List.of(), Optional.empty(), List.of(), freeze, successor, Map.of());
   }
 
   public static ShardEffects retire(ShardGeneration successor) {
-    return new ShardEffects(
-        0,
-        List.of(),
-        Optional.empty(),
-        List.of(),
-        Optional.empty(),
-        Optional.of(successor),
-        Map.of());
+    return new ShardEffects(Optional.empty(), Optional.of(successor));
   }
 
   public ShardEffects with(Map<Key, Integer> uses) {

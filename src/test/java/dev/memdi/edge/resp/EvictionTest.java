@@ -165,6 +165,23 @@ class EvictionTest {
   }
 
   @Test
+  void hotKeysStayWhileAToolReadsTheColdOnesWithoutTouch() {
+    configure("allkeys-lru", 1_250_000);
+    send(client, 100, i -> "SET hot%d %s".formatted(i, VALUE));
+    send(client, 900, i -> "SET cold%d %s".formatted(i, VALUE));
+    Await.that("all are idle", () -> client.call("OBJECT", "IDLETIME", "cold899").matches(IDLE));
+    send(client, 100, i -> "GET hot" + i);
+    try (RawRespClient tool = nodes.raw(1)) {
+      assertThat(tool.call("CLIENT", "NO-TOUCH", "ON")).isEqualTo("+OK");
+      send(tool, 900, i -> (i % 2 == 0 ? "GET cold" : "STRLEN cold") + i);
+    }
+    send(client, 400, i -> "SET new%d %s".formatted(i, VALUE));
+
+    assertThat(keys()).isLessThan(1250);
+    assertThat(existing("hot", 100)).isGreaterThan(95);
+  }
+
+  @Test
   void volatilePolicyRefusesWritesWhenNoKeyHasATtl() {
     configure("volatile-random", 100_000);
     send(client, 50, i -> "SET mortal%d %s EX 9999".formatted(i, VALUE));

@@ -54,9 +54,9 @@ class KeyUseComparisonTest {
 
   /** Hits and misses, and the uses of each key: see {@link KeyUseTrial}. */
   private record Counts(String lookups, String uses) {
-    /** Redis counts some commands twice, and memdi may. {@code +} is 1 or 2, {@code ?} 0 or 1. */
+    /** Redis counts some commands twice, and memdi may. {@code ?} is 0 or 1. */
     boolean allows(Counts found) {
-      String pattern = uses.replaceAll("[2+]", "[12]").replace("?", "[01]");
+      String pattern = uses.replace("2", "[12]").replace("?", "[01]");
       return lookups.equals(found.lookups) && found.uses.matches(pattern);
     }
 
@@ -101,8 +101,8 @@ class KeyUseComparisonTest {
     String request = each.request();
     String lookups = redis.lookups;
     String uses = redis.uses;
-    if (request.matches("BITFIELD @s GET.*|.* IFEQ .*")) {
-      lookups = "0/0"; // these are writes, whatever their options are
+    if (request.contains(" IFEQ ")) {
+      lookups = "0/0"; // a condition is no lookup, as in CAS
     } else if (request.startsWith("XREAD")) {
       lookups = lookups.replace('2', '1').replace('4', '2'); // Redis looks each stream up twice
     }
@@ -113,9 +113,6 @@ class KeyUseComparisonTest {
       // Whether a command stops at the first key of a wrong type is left open.
       lookups = lookups.equals("0/0") ? lookups : "2/0";
       uses = uses.substring(0, uses.length() - 1) + "?";
-    }
-    if (request.matches("GETEX @s EX.*|GETDEL.*|GETSET.*|SET .* GET") && !round.way.isScript()) {
-      uses = uses.replace('1', '+'); // it is sent as a read and a write
     }
     if (each.state() == State.WRONG_TYPE && request.matches("[MP]?SET(EX)? .*") && round.noTouch) {
       uses = uses.replace('0', '?'); // a coordinator replaces a collection by a new key
@@ -275,7 +272,7 @@ class KeyUseComparisonTest {
       try (RawRespClient client = connect(round)) {
         for (int i = 0; i < requests.size(); i++) {
           KeyUseTrial.send(requests.get(i), round.way, client);
-          String wanted = expected(present.get(i), round).uses.replaceAll("[2+]", "1");
+          String wanted = expected(present.get(i), round).uses.replace('2', '1');
           String found = usedLately(trial, requests.get(i), present.get(i));
           compare(present.get(i), round, new Counts("", wanted), new Counts("", found));
         }
@@ -354,6 +351,8 @@ class KeyUseComparisonTest {
         "1 | 9 | EVAL for(80)redis.call('GET','hot')end 0",
         "80 | 9 | INCR hot",
         "80 | 9 | SET hot 2",
+        "80 | 9 | GETEX hot EX 999",
+        "80 | 9 | GETEX hot EXAT 9999999999",
         "80 | 5 | EVAL return(redis.call('TTL',KEYS[1])) 1 hot"
       })
   void eachCommandOfAPipelineOrAScriptCounts(int times, int frequency, String request) {

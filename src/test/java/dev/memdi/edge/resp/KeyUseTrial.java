@@ -54,11 +54,7 @@ public final class KeyUseTrial {
     /** The script also writes another key, so it needs a commit. */
     EVAL,
     EVAL_RO,
-    FCALL;
-
-    boolean isScript() {
-      return this != ALONE && this != MULTI;
-    }
+    FCALL
   }
 
   /** A line of the table, with keys in that state. */
