@@ -188,12 +188,13 @@ class IdleEntriesTest {
     };
   }
 
-  @Test
-  void trimmedEntryThatIsAddedAgainIsClaimed() {
+  @ParameterizedTest
+  @ValueSource(strings = {"XSETID s 0-1", "XRESTORE s COUNTERS 0-1 1 0-0"})
+  void trimmedEntryThatIsAddedAgainIsClaimed(String rewind) {
     deliver(shard, 1);
     run("XTRIM s MAXLEN 0");
     assertThat(run(CLAIM.formatted(0))).isEqualTo("nil");
-    assertThat(run("XSETID s 0-1")).isEqualTo("OK");
+    assertThat(run(rewind)).isEqualTo("OK");
     run("XADD s 1 f again");
 
     assertThat(run(CLAIM.formatted(0))).isEqualTo("[s, [[1-0, [f, again], 0, 1]]]");

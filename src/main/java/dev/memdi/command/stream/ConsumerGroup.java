@@ -206,10 +206,6 @@ final class ConsumerGroup {
     return index;
   }
 
-  void dropIndex() {
-    index.drop();
-  }
-
   Bytes name() {
     return name;
   }

@@ -1,6 +1,7 @@
 package dev.memdi.command.stream;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CollectionView.Part;
 import dev.memdi.command.stream.ConsumerGroup.Pending;
@@ -26,6 +27,13 @@ final class DeliveryIndex {
 
   DeliveryIndex(ConsumerGroup group) {
     this.group = group;
+  }
+
+  /** A lower last ID lets removed entries return, which {@link #scan} has taken out of indexes. */
+  static void beforeLastIdBecomes(EntryId id, StreamView stream, int level) {
+    if (stream.header.last.isAfter(id) && Feature.DELIVERY_INDEX.isIn(level)) {
+      stream.part(CollectionView.STREAM_INDEX).removeRange(null, null);
+    }
   }
 
   void load() {

@@ -6,7 +6,6 @@ import static dev.memdi.command.DataCommand.write;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.ReplyValue;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
@@ -214,9 +213,7 @@ public final class StreamCommands {
       throw new CommandException(
           "ERR The entries_added specified in XSETID is smaller than the target stream length");
     }
-    if (stream.header.last.isAfter(id) && Feature.DELIVERY_INDEX.isIn(in.context().level())) {
-      ConsumerGroup.all(stream).forEach(ConsumerGroup::dropIndex); // trimmed IDs can return
-    }
+    DeliveryIndex.beforeLastIdBecomes(id, stream, in.context().level());
     stream.setCounters(
         id,
         added < 0 ? stream.header.added : added,
