@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A user's rules as a line of words. A rule with a space is in double quotes, as {@code redis-cli}
- * reads them. So the line gives the same rules if a client removes the quotes, and if a program
- * merely splits it at its spaces.
+ * A user's rules as a line of words. A rule with a space or a quote is in double quotes, as {@code
+ * redis-cli} reads them. So the line gives the same rules if a client removes the quotes, and if a
+ * program merely splits it at its spaces.
  */
 public final class RuleWords {
   private static final String SPACE = "\\x20";
@@ -22,7 +22,7 @@ public final class RuleWords {
   }
 
   private static String quote(String rule) {
-    return rule.contains(" ")
+    return rule.matches("(?s).*[ \"'].*")
         ? '"' + rule.replaceAll("[\\\\\"]", "\\\\$0").replace("  ", " " + SPACE) + '"'
         : rule;
   }

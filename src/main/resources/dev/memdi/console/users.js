@@ -15,7 +15,7 @@ const showRows = list(byId('user-rows'), ({ name }) => {
     update(user) {
       say(source, user.source);
       say(flags, user.flags.join(' '));
-      say(rules, user.rules.map((rule) => (rule.includes(' ') ? JSON.stringify(rule).replaceAll('  ', ' \\x20') : rule)).join(' '));
+      say(rules, user.rules.map((rule) => (/[ "']/.test(rule) ? JSON.stringify(rule).replaceAll('  ', ' \\x20') : rule)).join(' '));
       edit.hidden = user.source !== 'cluster';
       drop.hidden = edit.hidden || name === 'default';
     },

@@ -139,7 +139,8 @@ public final class StreamPieces {
     Key key = in.key(1);
     StreamPieces pieces = new StreamPieces(keys, key, keys.collection(key, CollectionType.STREAM));
     if (piece instanceof Piece.Counters counters) {
-      DeliveryIndex.beforeLastIdBecomes(inner(counters.last()), pieces.stream, in.context().level());
+      DeliveryIndex.beforeLastIdBecomes(
+          inner(counters.last()), pieces.stream, in.context().level());
     }
     pieces.add(piece);
     pieces.stream.changed(piece instanceof Piece.Counters ? Cause.XSETID : Cause.XGROUP_PROGRESS);

@@ -25,12 +25,13 @@ class AclCommandsTest {
     admin.close();
   }
 
+  /** The nearest rules of Redis would allow more: all keyspaces, and with {@code @admin} users. */
   @Test
-  void usersAreShownWithTheRulesOfRedis() {
+  void usersOfAFileAreShownWithTheirGrants() {
     node.access()
         .with("shop", "s", "read,write default/a:", "read default/b*x", "write default/c:")
-        .with("wide", "s", "read default/a", "write default/a:", "read other/x", "publish news.")
-        .with("watch", "s", "status");
+        .with("wide", "s", "read other/x", "publish news.")
+        .with("watch", "s", "status,operate");
     assertThat(admin.call("ACL", "USERS")).isEqualTo("[admin, default, shop, watch, wide]");
     assertThat(admin.call("ACL", "LIST"))
         .isEqualTo(
@@ -39,16 +40,15 @@ class AclCommandsTest {
                     ", ",
                     "user admin on ~* &* +@all",
                     "user default off nopass resetchannels -@all",
-                    "user shop on ~a:* %R~b\\*x* %W~c:* resetchannels -@all +@connection +@read"
-                        + " +@write",
-                    "user watch on resetchannels -@all +@connection +info",
-                    "user wide on %R~a* ~a:* resetchannels &news.* -@all +@connection +@read"
-                        + " +@write +@pubsub")
+                    "user shop on resetchannels \"grant=read,write default/a:\""
+                        + " \"grant=read default/b*x\" \"grant=write default/c:\"",
+                    "user watch on resetchannels grant=status,operate",
+                    "user wide on resetchannels \"grant=read other/x\" \"grant=publish news.\"")
                 + "]");
     assertThat(admin.call("ACL", "GETUSER", "wide"))
         .isEqualTo(
-            "[flags, [on], passwords, [], commands, -@all +@connection +@read +@write +@pubsub,"
-                + " keys, %R~a* ~a:*, channels, &news.*, selectors, []]");
+            "[flags, [on], passwords, [], commands, \"grant=read other/x\" \"grant=publish news.\","
+                + " keys, , channels, , selectors, []]");
     assertThat(admin.call("ACL", "GETUSER", "nobody")).isEqualTo("nil");
   }
 

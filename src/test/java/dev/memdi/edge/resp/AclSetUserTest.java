@@ -73,8 +73,9 @@ class AclSetUserTest {
     List<String> kinds =
         List.of("~", "%R~", "%W~", "&", "grant=read,write default/", "grant=subscribe ");
     List<String> parts =
-        List.of("a", "\u00c3\u00a9", " ", "  ", " >b", " \"", "\\ ", " \\x20", ":");
-    for (int round = 0; round < 40; round++) {
+        List.of(
+            "a", "\u00c3\u00a9", " ", "  ", " >b", " \"", "\\ ", " \\x20", ":", "'", "\"", "\\");
+    for (int round = 0; round < 60; round++) {
       List<String> words = new ArrayList<>(List.of("ACL", "SETUSER", "shop", "reset", "on", ">w"));
       for (int rule = random.nextInt(4); rule >= 0; rule--) {
         String kind = kinds.get(random.nextInt(kinds.size()));

@@ -179,10 +179,11 @@ public final class AclCommands {
         user.isAnonymous()
             && settings.isLimited()
             && !settings.anonymous().equals(AccessSettings.ADMIN);
-    return new AclRules(
-        user,
-        call.client().router().keyspace().name(),
-        access.rules(user.redisName()).filter(_ -> !isConfigured));
+    return access
+        .rules(user.redisName())
+        .filter(_ -> !isConfigured)
+        .map(given -> new AclRules(user.redisName(), given, true))
+        .orElseGet(() -> AclRules.ofGrants(user));
   }
 
   private static Plan getUser(Call call) {
@@ -193,7 +194,7 @@ public final class AclCommands {
     AclRules rules = rules(call, user.get());
     Map<String, Reply> about = new LinkedHashMap<>();
     about.put("flags", Reply.set(rules.flags().stream().map(Reply::bulk).toList()));
-    about.put("passwords", Reply.array(rules.hashes().stream().map(Reply::bulk).toList()));
+    about.put("passwords", Reply.array(rules.rules().hashes().stream().map(Reply::bulk).toList()));
     about.put("commands", Reply.bulk(rules.commands()));
     about.put("keys", Reply.bulk(rules.keys()));
     about.put("channels", Reply.bulk(rules.channels()));
