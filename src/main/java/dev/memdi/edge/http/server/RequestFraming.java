@@ -23,8 +23,8 @@ final class RequestFraming implements ChannelFlow.Framing {
   /** More than any route has. */
   private static final int MAX_SLASHES = 64;
 
-  /** Makes Pekko reject the request, in whatever line it is. */
-  private static final String ILLEGAL = "\0".repeat(16) + "\n\n";
+  /** Makes Pekko reject the request, in whatever line it is: even in a chunk's extension. */
+  private static final String ILLEGAL = "\0".repeat(1024) + "\n\n";
 
   private enum Next {
     REQUEST_LINE,
@@ -41,6 +41,7 @@ final class RequestFraming implements ChannelFlow.Framing {
   private long data; // bytes that are left of a body or a chunk
   private long lineBytes; // since the last head or data
   private long length;
+  private boolean mayBeChunked; // HTTP/1.1
   private boolean isChunked;
   private boolean closes;
 
@@ -116,7 +117,7 @@ final class RequestFraming implements ChannelFlow.Framing {
   private String passed(String line) {
     boolean isEmpty = line.equals("\r\n") || line.equals("\n");
     return switch (next) {
-      case REQUEST_LINE -> isEmpty ? "" : then(Next.HEADER, target(line));
+      case REQUEST_LINE -> isEmpty ? "" : requestLine(line);
       case HEADER -> isEmpty ? endOfHead(line) : header(line);
       case CHUNK_SIZE -> chunkSize(line);
       case CHUNK_END -> isEmpty ? then(Next.CHUNK_SIZE, line) : reject(line);
@@ -128,6 +129,11 @@ final class RequestFraming implements ChannelFlow.Framing {
   private String then(Next following, String passed) {
     next = following;
     return passed;
+  }
+
+  private String requestLine(String line) {
+    mayBeChunked = line.indexOf(' ') < line.lastIndexOf(" HTTP/1.1");
+    return then(Next.HEADER, target(line));
   }
 
   /** Escapes surplus slashes, and the raw bytes that {@code curl localhost:3001/kv/größe} sends. */
@@ -152,7 +158,11 @@ final class RequestFraming implements ChannelFlow.Framing {
       return length < 0 ? reject(line) : line;
     }
     isChunked |= hasName(line, "transfer-encoding:"); // Pekko rejects any other encoding
-    closes |= hasName(line, "connection:") && CLOSE.matcher(line).find();
+    if (isChunked && !mayBeChunked) {
+      return "Transfer-Encoding: any-in-http-1.0\r\n"; // for chunked, it would log an error
+    }
+    boolean isFolded = line.charAt(0) <= ' ';
+    closes |= (isFolded || hasName(line, "connection:")) && CLOSE.matcher(line).find();
     // Pekko takes up to three bytes after the first one of a UTF-8 sequence, even a line's end
     int end = line.length() - (line.endsWith("\r\n") ? 2 : 1);
     for (int at = Math.max(0, end - 3); at < end; at++) {

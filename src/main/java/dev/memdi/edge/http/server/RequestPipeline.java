@@ -15,10 +15,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.Done;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpProtocols;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.headers.Connection;
+import org.apache.pekko.http.scaladsl.model.headers.Connection;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.FlowShape;
 import org.apache.pekko.stream.Inlet;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * its requests were executed.
  */
 public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, HttpResponse>> {
-  private static final Connection CLOSE = Connection.create("close");
+  private static final HttpHeader CLOSE = HttpHeader.parse("Connection", "close");
 
   /** After a response above this size, the next request may have to wait for the socket. */
   private static final int SMALL_RESPONSE = 4 << 10;
@@ -187,10 +188,8 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
 
     private void take(HttpRequest request) {
       chunks = request.protocol().equals(HttpProtocols.HTTP_1_1);
-      kept =
-          chunks
-              ? !hasConnectionToken(request, "close")
-              : hasConnectionToken(request, "keep-alive");
+      Optional<Connection> header = request.getHeader(Connection.class);
+      kept = header.map(asks -> chunks ? !asks.hasClose() : asks.hasKeepAlive()).orElse(chunks);
       CompletableFuture<HttpResponse> answer =
           isConnected.getAsBoolean() || !request.method().isSafe()
               ? answers
@@ -288,15 +287,5 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
       }
       proceed();
     }
-  }
-
-  private static boolean hasConnectionToken(HttpRequest request, String wanted) {
-    Optional<Connection> header = request.getHeader(Connection.class);
-    for (String token : header.isPresent() ? header.get().getTokens() : List.<String>of()) {
-      if (token.equalsIgnoreCase(wanted)) {
-        return true;
-      }
-    }
-    return false;
   }
 }

@@ -13,6 +13,7 @@ import dev.memdi.testing.LogLines;
 import dev.memdi.testing.TestProfile;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -52,6 +53,7 @@ public class GeneratedPipelinesTest extends HttpEdgeFixture {
   enum End {
     CLOSE_HEADER,
     SECOND_CLOSE_HEADER,
+    FOLDED_CLOSE_HEADER,
     HTTP_1_0,
     HALF_CLOSE,
     HALF_CLOSE_IN_A_BODY
@@ -223,6 +225,7 @@ public class GeneratedPipelinesTest extends HttpEdgeFixture {
       switch (end) {
         case CLOSE_HEADER -> pipeline.addPut("1.1", "Connection: x, Close\r\n");
         case SECOND_CLOSE_HEADER -> pipeline.addPut("1.1", "Connection: x\nConnection: close\n");
+        case FOLDED_CLOSE_HEADER -> pipeline.addPut("1.1", "Connection: x\nConnection:\n close\n");
         case HTTP_1_0 -> pipeline.addPut("1.0", "", Body.LENGTH, pipeline.value());
         case HALF_CLOSE -> {}
         case HALF_CLOSE_IN_A_BODY -> {
@@ -261,6 +264,18 @@ public class GeneratedPipelinesTest extends HttpEdgeFixture {
     pipeline.answers.add(new Expected(413, ""));
     pipeline.addPut("1.1", "");
     check(pipeline, true);
+  }
+
+  @Test
+  void endlessTrailersAreRefusedEvenIfTheyLookLikeChunks() throws Exception {
+    try (RawHttpClient client = new RawHttpClient(connect())) {
+      client.send("PUT /kv/unwanted HTTP/1.1\nHost: a\nTransfer-Encoding: chunked\n\n0\n");
+      client.send(("0;" + "a".repeat(100) + "\n").repeat(30_000));
+      assertThat(client.line()).doesNotContain("201");
+    } catch (SocketException reset) {
+      // Pekko may break the connection off before the answer
+    }
+    assertThat(writes("unwanted")).isEmpty();
   }
 
   /** The node need not have received all of a long pipeline when the connection breaks. */
@@ -349,6 +364,9 @@ public class GeneratedPipelinesTest extends HttpEdgeFixture {
     requests.add("GET /health/live HTTP/1.1\r\nHost: a:99999999999\r\n\r\n");
     requests.add("GET http://a:99999999999/ HTTP/1.1\r\nHost: a\r\n\r\n");
     requests.add("GET /health/live HTTP/1.1\r\nHost:\r\n\r\n");
+    for (String line : List.of("PUT /kv/a HTTP/1.0", "PUT HTTP/1.1\nHTTP/1.0")) {
+      requests.add(line + "\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n");
+    }
     requests.add("CONNECT a:1 HTTP/1.1\r\nHost: a\r\n\r\n");
     return requests;
   }
