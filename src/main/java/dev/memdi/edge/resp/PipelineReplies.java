@@ -261,7 +261,7 @@ final class PipelineReplies {
     client.stats().setPaused(false);
     heldBytes = 0;
     batches++;
-    backend.clients().count(requests);
+    backend.clients().count(requests, client.node().caller().origin());
     boolean open = !isOver();
     for (int i = 0; open && i < waiting.size(); i++) {
       writeReply(waiting.get(i), out);

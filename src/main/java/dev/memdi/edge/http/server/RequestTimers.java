@@ -34,7 +34,8 @@ public final class RequestTimers {
 
   /** Monitoring and the console are no load of clients. */
   void count(Route route, HttpRequest request) {
-    if (FOR_KEYS.contains(route.needs()) && request.getHeader("memdi-console").isEmpty()) {
+    boolean isForKeys = FOR_KEYS.contains(route.needs()) || route.template().equals("/resp");
+    if (isForKeys && request.getHeader("memdi-console").isEmpty()) {
       load.increment();
     }
   }

@@ -1,5 +1,6 @@
 package dev.memdi.edge.resp.client;
 
+import dev.memdi.access.Origin;
 import dev.memdi.access.Need;
 import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
@@ -139,9 +140,10 @@ public final class Clients {
     return open.values();
   }
 
-  public void count(int done) {
+  /** HTTP counts its own requests. */
+  public void count(int done, Origin origin) {
     commands.add(done);
-    requests.add(done);
+    requests.add(origin.protocol().equals("http") ? 0 : done);
   }
 
   /** Counts the further requests in one {@code MEMDI DO}. */

@@ -39,8 +39,12 @@ class RespRouteTest {
 
   /** Sends the commands, half-closes, and returns the response's body. */
   private String replies(String commands) {
+    return replies("1.0", commands);
+  }
+
+  private String replies(String version, String commands) {
     try (RawHttpClient client = client()) {
-      client.send(head("1.0", commands) + commands);
+      client.send(head(version, commands) + commands);
       client.socket.shutdownOutput();
       String all = new String(client.socket.getInputStream().readAllBytes(), UTF_8);
       return all.substring(all.indexOf("\r\n\r\n") + 4);
@@ -64,6 +68,25 @@ class RespRouteTest {
       assertThat(replies("PUBLISH asked news\r\nQUIT\r\n")).endsWith("+OK\r\n");
       awaitLine(client, "news");
     }
+  }
+
+  private double load() throws IOException {
+    try (var metrics = kit.httpUri(0).resolve("/metrics").toURL().openStream()) {
+      return new String(metrics.readAllBytes(), UTF_8)
+          .lines()
+          .filter(line -> line.matches("memdi_(http_key|resp)_requests_total.*"))
+          .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+          .sum();
+    }
+  }
+
+  @Test
+  void requestIsLoadUnlessTheConsoleSendsIt() throws IOException {
+    double before = load();
+    assertThat(replies("1.0\r\nMemdi-Console: true", "FT._LIST\r\nQUIT\r\n")).endsWith("+OK\r\n");
+    assertThat(load()).isEqualTo(before);
+    assertThat(replies("FT._LIST\r\nQUIT\r\n")).endsWith("+OK\r\n");
+    assertThat(load()).isEqualTo(before + 1);
   }
 
   private static void awaitLine(RawHttpClient client, String wanted) throws IOException {
