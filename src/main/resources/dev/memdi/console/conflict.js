@@ -3,10 +3,13 @@
 // A state is `{revision, type, content, deadline}`: the revision and the type of the key, a text that
 // stands for the edited part, and the time at which that part expires. What does not exist is undefined.
 
+import { confirmed } from './dialog.js';
 import { byId, say } from './dom.js';
 import { remaining } from './units.js';
 
-const ATTEMPTS = 4; // of a write, while others change other parts of the key
+const CHECKED = 4; // attempts of a write, while others change other parts of the key
+const BUSY = 'Others keep changing this key';
+const UNCHECKED = { title: 'Busy key', text: `${BUSY}, so you may overwrite a change that is made at the same moment. Continue?`, action: 'Continue' };
 const SLACK = 3000; // milliseconds by which two readings of one deadline may differ
 
 const box = byId('conflict');
@@ -32,34 +35,34 @@ export function isSame(seen, now, setsTtl) {
 
 /**
  * Writes if the state is the one that the user has `seen`, and otherwise fails with a Conflict. The
- * node checks that the key still has the revision at which this was compared. Without that check, a
- * change at the same moment can be missed: where the node refuses it, and in the last attempt, since
- * a busy key never keeps a revision.
+ * node checks that the key still has the revision at which this was compared, unless it has no leaders.
+ * A busy key never keeps a revision, so a last attempt has no condition.
  *
  * @param read resolves with the present state
  * @param write gets the headers with the condition
- * @param isStrict whether the last attempt is checked too
+ * @param mayGoUnchecked resolves with whether to make that last attempt; by default, the user decides
  * @param known a state with which to try first, in place of a read
  */
-export async function writeIfUnchanged({ seen, read, write, setsTtl, isStrict, known }) {
+export async function writeIfUnchanged({ seen, read, write, setsTtl, mayGoUnchecked = () => confirmed(UNCHECKED), known }) {
   let canCheck = true;
-  for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
+  for (let attempt = 1; attempt <= CHECKED || (attempt === CHECKED + 1 && (await mayGoUnchecked())); attempt++) {
     const now = (attempt === 1 && known) || (await read());
     if (!isSame(seen, now, setsTtl)) {
       throw new Conflict(now);
     }
     const { revision, context } = now;
-    const isChecked = canCheck && (!revision || isTag(revision)) && (isStrict || attempt < ATTEMPTS);
+    const isChecked = canCheck && (!revision || isTag(revision)) && attempt <= CHECKED;
     try {
       return await write(isChecked ? (revision ? { 'If-Match': revision } : { 'If-None-Match': '*' }) : context && { 'Memdi-Context': context });
     } catch (problem) {
-      canCheck = problem.fields?.type !== 'urn:memdi:needs-leader' && !problem.message.includes('does not take If-');
-      if (canCheck && problem.status !== 412 && problem.fields?.type !== 'urn:memdi:siblings') {
+      if (isChecked && (problem.fields?.type === 'urn:memdi:needs-leader' || problem.message.includes('does not take If-'))) {
+        canCheck = false;
+      } else if (problem.status !== 412 && problem.fields?.type !== 'urn:memdi:siblings') {
         throw problem;
       }
     }
   }
-  throw new Error('Others keep changing this key. Nothing is changed: try again.');
+  throw new Error(`${BUSY}. Nothing is changed: try again.`);
 }
 
 /** Says what has happened to `what`, such as "the field a". */

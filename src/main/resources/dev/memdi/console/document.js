@@ -3,7 +3,7 @@
 
 import { ask } from './api.js';
 import { encode } from './names.js';
-import { call } from './ordered.js';
+import { call, utf8 } from './ordered.js';
 import { TOKEN } from './pretty.js';
 import { bytes } from './units.js';
 
@@ -12,7 +12,6 @@ export const DOCUMENT = 'ReJSON-RL';
 const LONGEST = 4 << 20; // a longer document is not loaded
 const APPEND = '[]'; // ends the path of an array that gets a new element
 
-const utf8 = (text) => new TextEncoder().encode(text);
 const textIn = (content) => new TextDecoder().decode(content);
 
 /** Returns the root of a compact text. A node is `{parent, step, depth, start, end, children}`. */

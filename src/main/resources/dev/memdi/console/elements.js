@@ -9,7 +9,7 @@ import * as ordered from './ordered.js';
 import { expire, readType } from './store.js';
 import { parseDuration, remaining } from './units.js';
 
-const { bytesIn, call } = ordered;
+const { bytesIn, call, utf8 } = ordered;
 const byName = (command) => (place, { nameBytes }) => call(place, command, nameBytes);
 const READERS = { ...ordered.READERS, [DOCUMENT]: readDocument, [BLOOM]: readFilter };
 const WRITERS = { ...ordered.WRITERS, hash: writeField, set: byName('SADD'), [DOCUMENT]: writeValue, [BLOOM]: addItem };
@@ -46,15 +46,10 @@ export const INPUTS = {
 const ROWS = 50;
 const ROUTES = { hash: 'fields', set: 'members' };
 
-const utf8 = (text) => new TextEncoder().encode(text);
 const route = ({ key }, type) => `kv/${key}/${ROUTES[type]}`;
 
 /** `name` is percent-encoded, like that of a key. */
-const elementOf = (nameBytes, value) => ({
-  name: nameOf({ keyBase64: base64Of(nameBytes) }),
-  nameBytes,
-  value,
-});
+const elementOf = (nameBytes, value) => ({ name: nameOf({ keyBase64: base64Of(nameBytes) }), nameBytes, value });
 
 export const namedElement = (text) => elementOf(utf8(text));
 
@@ -114,10 +109,12 @@ export function stateOf(type, { around, value, deadline }) {
   return { type, content: compared && base64Of(compared), deadline };
 }
 
+const unreadable = ({ message }) => Promise.reject(new Error(`Nothing is changed, since the page can't check for a conflict: ${message}`));
+
 /** Resolves with the present state of an element, and the `value` that stands behind it. */
 async function lookUp(place, type, one) {
   const key = await readType(place); // first, so that its revision covers the other reads
-  const reply = (key.type === type ? await LOOKUPS[type]?.(place, one) : null) ?? null;
+  const reply = (key.type === type ? await LOOKUPS[type]?.(place, one)?.catch(unreadable) : null) ?? null;
   const now = { nameBytes: one.nameBytes, value: reply === null ? undefined : bytesIn(reply) };
   if (now.value && type === 'hash' && place.hasFieldTtls) {
     await readFieldTtls(place, [now]);
@@ -125,9 +122,11 @@ async function lookUp(place, type, one) {
   return { ...stateOf(key.type, now), revision: key.revision, value: now.value };
 }
 
-/** A path through an array is never used unchecked: it may lead into another element by then. */
-const change = (place, type, one, seen, write, setsTtl) =>
-  writeIfUnchanged({ seen, setsTtl, isStrict: one.around, read: () => lookUp(place, type, one), write: (headers) => write({ ...place, headers }) });
+/** A path through an array may lead into another element by then. A list has LCAS, and some types overwrite nothing. */
+function change(place, type, one, seen, write, setsTtl) {
+  const mayGoUnchecked = one.around || type === 'list' || !LOOKUPS[type] ? () => !one.around : undefined;
+  return writeIfUnchanged({ seen, setsTtl, mayGoUnchecked, read: () => lookUp(place, type, one), write: (headers) => write({ ...place, headers }) });
+}
 
 /** Adds an element, or changes one that has a `value`. `content` is the new value, `ttl` that of a field. */
 export const writeElement = (place, type, one, seen, content, ttl) =>
@@ -151,7 +150,7 @@ export async function createCollection(place, type, typed, value, ttl) {
   }
   const expires = ttl !== 'never' && ttl !== 'keep' && parseDuration(ttl);
   await writeElement(place, type, namedElement(name), {}, utf8(value));
-  return expires && expire(place, ttl).catch(({ message }) => `The key is created, but its TTL is not set: ${message}`);
+  return expires && expireAll(place, { type }, ttl).catch(({ message }) => `The key is created, but its TTL is not set: ${message}`);
 }
 
 /** Sets the TTL of the key, unless it has another one than in the state `seen`. */
@@ -165,12 +164,6 @@ export const deleteIfUnchanged = (place, seen) =>
 
 export async function deleteAll({ keyspace, key }) {
   const remove = (headers) => ask(`kv/${key}`, { method: 'DELETE', query: { keyspace }, headers });
-  try {
-    await remove({});
-  } catch (problem) {
-    if (problem.fields.type !== 'urn:memdi:context-missing') {
-      throw problem;
-    }
-    await remove({ 'If-Match': '*' }); // such a keyspace takes a condition in place of a context
-  }
+  // a keyspace that needs a context takes a condition in its place
+  await remove({}).catch((problem) => (problem.fields.type === 'urn:memdi:context-missing' ? remove({ 'If-Match': '*' }) : Promise.reject(problem)));
 }

@@ -5,7 +5,7 @@ import { Problem, json } from './api.js';
 import { base64Of, bytesOf, label, nameOf } from './names.js';
 import { counted, time } from './units.js';
 
-const utf8 = (text) => new TextEncoder().encode(text);
+export const utf8 = (text) => new TextEncoder().encode(text);
 export const bytesIn = (reply) => (typeof reply === 'string' ? utf8(reply) : bytesOf(reply.valueBase64));
 const nameIn = (reply) => nameOf({ keyBase64: base64Of(bytesIn(reply)) });
 const wordOf = (word) => (word instanceof Uint8Array ? { valueBase64: base64Of(word) } : String(word));

@@ -91,7 +91,7 @@ function change(place, seen, write, setsTtl) {
     readKey(place.keyspace, place.key).catch((problem) =>
       problem.fields?.type === 'urn:memdi:wrong-type' ? readType(place) : Promise.reject(problem));
   const known = !seen.context && (!seen.revision || isTag(seen.revision)) && seen;
-  return writeIfUnchanged({ seen, known, read, write, setsTtl, isStrict: true });
+  return writeIfUnchanged({ seen, known, read, write, setsTtl, mayGoUnchecked: () => false });
 }
 
 /** Resolves with the new revision. Without a `text`, only the TTL changes. */

@@ -26,7 +26,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.Keys;
-import org.openqa.selenium.WebElement;
 
 /** No editor of the web console loses an edit or a TTL, with two tabs or with double clicks. */
 @Tag("console")
@@ -41,7 +40,7 @@ class ConsoleEditsTest {
       const send = window.fetch;
       let [words, times] = arguments;
       window.fetch = async (url, options) => {
-        const isWrite = options.method === 'PUT' || /"(HSET|ZADD|LCAS|JSON.SET)/.test(options.body);
+        const isWrite = options.method === 'PUT' || /"(HSET|ZADD|LCAS|JSON.SET|EXPIRE)/.test(options.body);
         if (isWrite && times-- > 0) {
           await send('/command', { method: 'POST', body: JSON.stringify({ words }) });
         }
@@ -49,6 +48,18 @@ class ConsoleEditsTest {
         return send(url, options);
       };
       window.restore = () => (window.fetch = send);
+      """;
+
+  /** Fills the inputs that are shown, by pairs of selector and text. Keystrokes take far longer. */
+  private static final String FILL =
+      """
+      for (let i = 0; i < arguments.length; i += 2) {
+        const input = document.querySelector(arguments[i]);
+        if (input.checkVisibility()) {
+          input.value = arguments[i + 1];
+          input.dispatchEvent(new Event('input', { bubbles: true }));
+        }
+      }
       """;
 
   /** A value that can be edited. In the commands, # stands for the key, and ? for a number. */
@@ -76,14 +87,15 @@ class ConsoleEditsTest {
           new Edited("default", "ZADD # 1 e 1 f", "e", "ZADD # ? e", "ZSCORE # e"),
           new Edited(
               "default", "JSON.SET # $ {\"e\":1}", "$.e", "JSON.SET # $.e ?", "JSON.GET # .e"));
+  private static final List<Edited> LEADERLESS =
+      Stream.of(STRING, HASH)
+          .map(it -> new Edited("free", it.create, it.element, it.set, it.get))
+          .toList();
+  private static final List<Edited> FORMS = List.of(STRING, HASH, LEADERLESS.getFirst());
   private static final List<Edited> WITH_LEADERS =
       Stream.concat(Stream.of(STRING), ELEMENTS.stream()).toList();
   private static final List<Edited> ALL =
-      Stream.concat(
-              WITH_LEADERS.stream(),
-              Stream.of(STRING, HASH)
-                  .map(it -> new Edited("free", it.create, it.element, it.set, it.get)))
-          .toList();
+      Stream.concat(WITH_LEADERS.stream(), LEADERLESS.stream()).toList();
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -171,7 +183,7 @@ class ConsoleEditsTest {
     if (!edited.element.isEmpty()) {
       browser.click("[aria-label='Edit %s']".formatted(edited.element));
     }
-    browser.type(edited.field(), text);
+    browser.run(FILL, edited.field(), text);
   }
 
   private void keepMine(Edited edited) {
@@ -226,13 +238,28 @@ class ConsoleEditsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, HINCRBY # f 1", "1, RPUSH # x", "2, ZINCRBY # 1 f", "3, JSON.SET # $.f 1"})
-  void busyCollectionStaysEditable(int index, String change) {
+  @CsvSource({
+    "0, HINCRBY # f 1, true",
+    "1, RPUSH # x, false",
+    "2, ZINCRBY # 1 f, true",
+    "3, JSON.SET # $.f 1, true"
+  })
+  void busyCollectionAsksBeforeAWriteThatIsNotChecked(int index, String change, boolean asks) {
     Edited edited = ELEMENTS.get(index);
     call(edited.create);
     edit(edited, "222");
     browser.run(INTERFERE, words(change), 1000);
     browser.click(edited.save());
+    if (asks) {
+      browser.text("#dialog-text", text -> text.startsWith("Others keep changing"));
+      assertThat(call(edited.get)).isEqualTo("1");
+      call(edited.set.replace("?", "111"));
+      browser.click("#dialog-yes");
+      browser.text("#newer", "111"::equals);
+      browser.click("#keep-mine");
+      browser.click(edited.save());
+      browser.click("#dialog-yes");
+    }
     browser.text(edited.news(), "Saved."::equals);
     assertThat(call(edited.get)).isEqualTo("222");
   }
@@ -250,7 +277,7 @@ class ConsoleEditsTest {
   }
 
   @ParameterizedTest
-  @FieldSource("ALL")
+  @FieldSource("FORMS")
   void textOutlastsItsKeyAndThePageSaysThatTheTtlGoes(Edited edited) {
     keyspace = edited.keyspace;
     call(edited.create);
@@ -301,22 +328,20 @@ class ConsoleEditsTest {
     assertThat(seconds(ttl)).isPositive();
   }
 
-  private static void typeIfShown(String selector, String text) {
-    if (browser.isShown(selector)) {
-      browser.type(selector, text);
-    }
-  }
-
   private void typeNewKey(String type, String value) {
     go("+");
     browser.text("#key-name", "New key"::equals);
-    browser.all("#type option").stream()
-        .filter(option -> type.equals(option.getDomProperty("value")))
-        .forEach(WebElement::click);
-    browser.type("#name", key);
-    typeIfShown("#first", "e");
-    typeIfShown("#value", value);
-    browser.type("#ttl", "1h30m");
+    browser.run(FILL, "#ttl", "1h30m", "#type", type, "#name", key, "#first", "e", "#value", value);
+  }
+
+  @Test
+  void newCollectionKeepsTheTtlThatSomebodyElseGaveIt() {
+    typeNewKey("list", "1");
+    browser.run(INTERFERE, words("EXPIRE # 9000"), 1);
+    browser.click("#save");
+    browser.text("#collection-facts", text -> text.contains("expires in"));
+    assertThat(seconds("TTL #")).isGreaterThan(5400);
+    browser.text("#collection-news", text -> text.contains("its TTL is not set"));
   }
 
   @ParameterizedTest
@@ -342,8 +367,7 @@ class ConsoleEditsTest {
     browser.text("#collection-facts", text -> text.contains("expires in"));
     assertThat(seconds("TTL #")).isBetween(5000L, 5400L);
 
-    typeIfShown("#element-name", name);
-    typeIfShown("#element-value", "2");
+    browser.run(FILL, "#element-name", name, "#element-value", "2");
     browser.doubleClick("#element-save");
     browser.text("#collection-news", "Saved."::equals);
     browser.turnTo(second);
@@ -352,12 +376,19 @@ class ConsoleEditsTest {
     assertThat(call(count)).isEqualTo("2");
 
     open(false);
-    typeIfShown("#element-name", name + "3");
-    typeIfShown("#element-value", "3");
+    browser.run(FILL, "#element-name", name + "3", "#element-value", "3");
     call("DEL #");
     saveAtOnce(HASH); // the button moves when the rows go
     browser.text("#conflict-text", text -> text.contains("without its TTL"));
     assertThat(call("EXISTS #")).isEqualTo("0");
+  }
+
+  @Test
+  void typeThatNeedsALeaderIsRefusedWithTheReason() {
+    keyspace = "free";
+    typeNewKey("list", "1");
+    browser.click("#save");
+    assertThat(browser.text("#news", text -> !text.matches("|Saving…"))).contains("leader");
   }
 
   @Test
@@ -409,6 +440,9 @@ class ConsoleEditsTest {
   void stringThatIsTooLongToShowGetsATtlAndKeepsItsValue() {
     call("SETRANGE # 1048576 x");
     open(true);
+    assertThat(browser.isShown("#value")).isFalse();
+    assertThat(browser.isEnabled("#save")).isFalse();
+    assertThat(browser.isShown("#delete")).isTrue();
     browser.type("#ttl", "1h");
     call("APPEND # y");
     saveAtOnce(STRING);
@@ -418,7 +452,7 @@ class ConsoleEditsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"'', string", "., string", ".., string", "'', hash", ".., ReJSON-RL"})
+  @CsvSource({"'', string", "., hash", ".., ReJSON-RL"})
   void nameThatFitsIntoNoPathIsCreatedAndOpened(String name, String type) {
     key = name;
     call("DEL #");

@@ -441,50 +441,6 @@ class ConsoleKeysTest {
   }
 
   @Test
-  void secondSaveShowsTheOtherUsersValue() {
-    store.set("shared", "first");
-    String ann = browser.openTab(keys("/shared"));
-    browser.awaitValue("#value", "first");
-    browser.type("#value", "from Ann");
-    String bob = browser.openTab(keys("/shared"));
-    browser.awaitValue("#value", "first");
-    browser.type("#value", "from Bob");
-
-    browser.turnTo(ann);
-    browser.click("#save");
-    browser.text("#news", "Saved."::equals);
-
-    browser.turnTo(bob);
-    browser.text("#newer", "from Ann"::equals);
-    assertThat(browser.isEnabled("#save")).isFalse();
-    browser.awaitValue("#value", "from Bob");
-    assertThat(store.get("shared")).contains("from Ann");
-
-    browser.click("#keep-mine");
-    browser.click("#save");
-    browser.text("#news", "Saved."::equals);
-    assertThat(store.get("shared")).contains("from Bob");
-  }
-
-  /** The page has no time to learn of the other write: only the revision tells the node. */
-  @Test
-  void aSaveDoesNotReplaceWhatThePageHasNotSeen() {
-    store.set("race", "first");
-    browser.openTab(keys("/race"));
-    browser.awaitValue("#value", "first");
-    browser.type("#value", "mine");
-    browser.run(
-        """
-        const other = new XMLHttpRequest();
-        other.open('PUT', '/kv/race', false);
-        other.send('theirs');
-        document.getElementById('save').click();
-        """);
-    browser.text("#newer", "theirs"::equals);
-    assertThat(store.get("race")).contains("theirs");
-  }
-
-  @Test
   void whatWasTypedIsThereAgainWhenTheKeyIsOpenedAgain() {
     store.set("draft:a", "saved");
     store.set("draft:b", "other");

@@ -192,15 +192,4 @@ class ConsoleSavingTest {
     browser.text("#news", "Somebody else has changed this key. It is not deleted."::equals);
     assertThat(store.get("asked")).contains("theirs");
   }
-
-  /** A save would replace the value with the content of an empty field. */
-  @Test
-  void aValueThatIsTooLongToShowCanNotBeSaved() {
-    store.set("long", "x".repeat((1 << 20) + 1));
-    open("long");
-    browser.text("#note", text -> text.contains("too long"));
-    assertThat(browser.isShown("#value")).isFalse();
-    assertThat(browser.isEnabled("#save")).isFalse();
-    assertThat(browser.isShown("#delete")).isTrue();
-  }
 }
