@@ -1,7 +1,7 @@
 package dev.memdi.edge.resp.client;
 
-import dev.memdi.access.Origin;
 import dev.memdi.access.Need;
+import dev.memdi.access.Origin;
 import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.cluster.peer.SharedQuestions;
