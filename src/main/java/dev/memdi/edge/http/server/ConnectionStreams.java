@@ -23,6 +23,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.stream.ActorAttributes;
+import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
 import org.apache.pekko.stream.TLSProtocol.SendBytes;
@@ -67,8 +68,9 @@ public final class ConnectionStreams {
     this.protocolCheck = new ProtocolCheck(ProtocolCheck.Protocol.HTTP, node);
     this.memory = memory;
     this.materializer = SystemMaterializer.get(system).materializer();
-    this.http =
-        Http.get(system).serverLayer(server, Optional.empty(), errorsOnly(system)).atop(plain());
+    var layer = Http.get(system).serverLayer(server, Optional.empty(), errorsOnly(system));
+    int off = Attributes.logLevelOff(); // invalid requests fail stages; the layer logs other causes
+    this.http = layer.addAttributes(Attributes.createLogLevels(off, off, off)).atop(plain());
     this.answers = answers;
     this.closing = closing;
     this.pipelining = server.getPipeliningLimit();

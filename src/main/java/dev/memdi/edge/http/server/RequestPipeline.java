@@ -5,7 +5,6 @@ import dev.memdi.edge.http.route.ShutdownReplies;
 import dev.memdi.edge.http.route.ShutdownSignal;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -277,9 +276,8 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
     }
 
     private void giveUp() {
-      List<CompletableFuture<HttpResponse>> taken = List.copyOf(open);
-      open.clear();
-      for (CompletableFuture<HttpResponse> answer : taken) {
+      for (int i = open.size(); i > 0; i--) {
+        CompletableFuture<HttpResponse> answer = open.remove();
         open.add(
             answer.isDone()
                 ? answer

@@ -367,6 +367,8 @@ public class GeneratedPipelinesTest extends HttpEdgeFixture {
     for (String line : List.of("PUT /kv/a HTTP/1.0", "PUT HTTP/1.1\nHTTP/1.0")) {
       requests.add(line + "\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n");
     }
+    requests.add("GET ftp://a/ HTTP/1.1\r\nHost: a\r\n\r\n");
+    requests.add("GET ftp://a/ HTTP/1.0\r\n\r\n");
     requests.add("CONNECT a:1 HTTP/1.1\r\nHost: a\r\n\r\n");
     return requests;
   }
