@@ -154,7 +154,7 @@ public final class Memdi implements Extension {
         memory, clientMemory.account(), system.settings().config().hasPath(NodeParts.OWNS_HEAP));
     NodeMeters.register(clientMemory, meters);
     IndexMeters.register(board, meters);
-    HeapWatch.start(system, clientMemory.guard(), new SystemClock());
+    HeapWatch.start(system, clientMemory.account().guard(), new SystemClock());
     StoredKeyspaces stored = DataClaim.make(system, settings);
     NodeEngines engines = NodeEngines.start(system, settings, stored);
     DiskGuard.start(system, live, board, engines, meters);

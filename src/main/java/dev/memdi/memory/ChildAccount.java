@@ -28,6 +28,8 @@ public final class ChildAccount {
   /** A shortage is over after this time without a wait or a refusal. */
   static final Duration QUIET = Duration.ofMinutes(1);
 
+  volatile @Nullable Reservation turn;
+
   private final MemoryAccount account;
   private final Use use;
   private final @Nullable ChildAccount whole;
@@ -41,12 +43,11 @@ public final class ChildAccount {
   private final NavigableSet<Reservation> waiting =
       new TreeSet<>(Comparator.comparingLong(reservation -> reservation.ticket));
   private volatile int waiters;
-  private volatile @Nullable Reservation turn;
   private volatile @Nullable Reservation largest; // of those that have changed lately
   private long tickets;
 
   ChildAccount(MemoryAccount account, Use use) {
-    this(account, use, null, () -> account.limit(use), () -> use != Use.PIPELINES);
+    this(account, use, null, () -> account.limit(use), () -> true);
   }
 
   private ChildAccount(
@@ -108,7 +109,7 @@ public final class ChildAccount {
 
   /** Whether even what can't wait is refused, since others hold far too much. Counts that. */
   public boolean refusesOverdraft(Reservation own) {
-    return refusedIf(!hasTurn(own) && isOverdrawnBeside(own));
+    return refusedIf(!own.hasTurn() && isOverdrawnBeside(own));
   }
 
   private boolean refusedIf(boolean isRefused) {
@@ -144,10 +145,6 @@ public final class ChildAccount {
     return waiters;
   }
 
-  boolean hasTurn(Reservation reservation) {
-    return reservation.equals(turn);
-  }
-
   void add(long bytes) {
     count(bytes);
     if (bytes > 0) {
@@ -181,7 +178,7 @@ public final class ChildAccount {
       turn = reservation;
       reservation.ticket = ++tickets;
     }
-    return hasTurn(reservation);
+    return reservation.hasTurn();
   }
 
   /** The reservation keeps its memory, but gives up the turn and its place in the queue. */
@@ -217,7 +214,7 @@ public final class ChildAccount {
     boolean waited = waiting.remove(reservation);
     reservation.ticket = 0;
     reservation.whenGranted = null;
-    turn = hasTurn(reservation) ? null : turn;
+    turn = reservation.hasTurn() ? null : turn;
     grant();
     return waited;
   }
@@ -225,7 +222,7 @@ public final class ChildAccount {
   private synchronized void grant() {
     while (!waiting.isEmpty()) {
       Reservation next = waiting.first();
-      if (used() + next.wanted - next.bytes() > limit() && !hasTurn(next)) {
+      if (used() + next.wanted - next.bytes() > limit() && !next.hasTurn()) {
         if (!isTurnFree()) {
           break;
         }

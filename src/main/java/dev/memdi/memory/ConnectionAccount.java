@@ -31,13 +31,13 @@ public final class ConnectionAccount {
   }
 
   final MemoryAccount node;
-  final Socket socket;
   final Reservation idle;
-  volatile @Nullable Intake intake;
+  final Intake intake;
   volatile boolean getsMessages;
   volatile boolean isWatched;
   volatile int checks; // since its last progress
 
+  private final Socket socket;
   private final ConnectionAccounts all;
   private final Reservation state;
   private final Reservation anonymousState; // apart, so that strangers can't take that of users
@@ -62,10 +62,17 @@ public final class ConnectionAccount {
     idle = node.reserve(Use.CONNECTIONS);
     state = node.reserve(Use.STATE);
     anonymousState = node.reserve(Use.ANONYMOUS);
-    unsent = new Reservation(all.unsent);
-    queued = new Reservation(all.queued);
+    unsent = all.unsent.reserve();
+    queued = all.queued.reserve();
+    intake = new Intake(this, node, socket);
     idle.set(idleBytes);
     all.add(this);
+  }
+
+  /** Pays for the requests of that source. */
+  public Intake intakeOf(Intake.Source source) {
+    intake.source = source;
+    return intake;
   }
 
   /** Names the thread-safe test whether the client has yet to authenticate. */
@@ -141,11 +148,10 @@ public final class ConnectionAccount {
 
   /** What it holds of a child. */
   public long bytes(Use use) {
-    Intake input = intake;
     return switch (use) {
       case REPLIES -> output() + queued.bytes();
-      case REQUESTS -> input == null ? 0 : input.held;
-      case PIPELINES -> input == null ? 0 : input.backlogBytes();
+      case REQUESTS -> intake.held;
+      case PIPELINES -> intake.backlogBytes();
       case STATE -> state.bytes() + anonymousState.bytes();
       default -> 0;
     };
@@ -159,8 +165,7 @@ public final class ConnectionAccount {
 
   /** Whether it holds memory that its client must free by sending or reading. */
   boolean needsChecks() {
-    Intake input = intake;
-    return bytes(Use.REPLIES) > 0 || (input != null && input.hasMemory());
+    return bytes(Use.REPLIES) > 0 || intake.hasMemory();
   }
 
   void watch() {
@@ -183,34 +188,26 @@ public final class ConnectionAccount {
   /** Counts turns of its loop instead of time, or a busy node would take its clients for slow. */
   private void check() {
     isCheckDue = false;
-    Intake input = intake;
     boolean awaitsReader = socket.awaitsReader();
-    boolean awaitsClient = awaitsReader || (input != null && input.awaitsSender());
-    long received = input == null ? 0 : input.takeReceived();
+    boolean awaitsClient = awaitsReader || intake.awaitsSender();
+    long received = intake.takeReceived();
     movedAtProgress -= awaitsReader ? 0 : received; // sending frees no reply
     boolean progresses = !awaitsClient || socket.moved() - movedAtProgress >= PROGRESS;
     checks = progresses ? 0 : Math.min(SLOW_CHECKS, checks + 1);
     movedAtProgress = progresses ? socket.moved() : movedAtProgress;
-    if (input != null) {
-      input.checked(received == 0, awaitsClient);
-    }
-    if (awaitsReader
-        && socket.moved() == movedAtCheck
-        && input != null
-        && input.source instanceof Intake.PipelineSource source) {
-      source.readsNothing();
-    }
+    boolean hasRead = socket.moved() > movedAtCheck;
     movedAtCheck = socket.moved();
+    intake.checked(received == 0, hasRead, awaitsClient);
+    if (awaitsReader) {
+      intake.source.checkReader(hasRead);
+    }
     all.unwatchIfIdle(this);
   }
 
   /** Its replies count as free at once, so that the next client is closed only if necessary. */
   void evict(@Nullable Use use, long bytes) {
-    Intake input = intake;
-    if (use == Use.PIPELINES
-        && input != null
-        && input.source instanceof Intake.PipelineSource source) {
-      socket.onLoop(source::dropBacklog); // it tells its client, and then closes itself
+    if (use == Use.PIPELINES) {
+      socket.onLoop(intake.source::dropBacklog); // it tells its client, and then closes itself
       return;
     }
     long own = unsent.bytes() + queued.bytes();

@@ -22,7 +22,7 @@ public final class ConnectionAccounts {
   /** What one shortage has cost. */
   record Closed(int connections, long bytes) {}
 
-  private record Ranked(ConnectionAccount account, boolean isAnonymous, long weight, long bytes) {}
+  private record Ranked(ConnectionAccount account, boolean isAnonymous, int checks, long bytes) {}
 
   /** The parts of {@link Use#REPLIES}: see {@link ConnectionAccount#hold}. */
   final ChildAccount unsent;
@@ -42,7 +42,7 @@ public final class ConnectionAccounts {
     ChildAccount replies = node.child(Use.REPLIES);
     unsent = replies.part(replies::limit, () -> false);
     queued = replies.part(replies::limit, () -> false);
-    shared = new Reservation(unsent);
+    shared = unsent.reserve();
   }
 
   /** The replies and messages that clients can free by reading. */
@@ -107,18 +107,18 @@ public final class ConnectionAccounts {
   /** Closes slow clients for those that wait, unless they hold too little to matter. */
   synchronized void check() {
     List.copyOf(watched).forEach(ConnectionAccount::checkSoon);
-    for (Use use : List.of(Use.REQUESTS, Use.REPLIES, Use.PIPELINES)) {
+    for (Use use : List.of(Use.REQUESTS, Use.REPLIES)) {
       ChildAccount child = node.child(use);
       if (child.hasWaiters()) {
         ToLongFunction<ConnectionAccount> size = each -> each.isSlow() ? each.bytes(use) : 0;
         long slow = watched.stream().mapToLong(size).sum();
-        long excess = child.used() - child.limit() * 7 / 8;
-        // A client whose backlog waits can't continue, however little it holds.
-        long wanted =
-            use == Use.PIPELINES ? Math.max(1, excess) : Math.min(excess, slow - child.limit() / 8);
+        long wanted = Math.min(child.used() - child.limit() * 7 / 8, slow - child.limit() / 8);
         var _ = close(watched, size, freed -> freed < wanted, child);
       }
     }
+    ToLongFunction<ConnectionAccount> backlog =
+        each -> each.intake.blocksBacklogs() ? each.bytes(Use.PIPELINES) : 0;
+    var _ = close(watched, backlog, freed -> freed == 0, node.child(Use.PIPELINES));
   }
 
   /** Messages can't wait, so far above the limit even clients that read are closed. */
@@ -174,11 +174,11 @@ public final class ConnectionAccounts {
       @Nullable ChildAccount child) {
     List<Ranked> ranking =
         accounts.stream()
-            .map(each -> rank(each, size.applyAsLong(each)))
+            .map(each -> new Ranked(each, each.isAnonymous(), each.checks, size.applyAsLong(each)))
             .filter(each -> each.bytes > 0)
             .sorted(
                 Comparator.comparing(Ranked::isAnonymous)
-                    .thenComparingLong(Ranked::weight)
+                    .thenComparingLong(each -> each.bytes * (1 + each.checks))
                     .reversed())
             .toList();
     long freed = 0;
@@ -192,9 +192,5 @@ public final class ConnectionAccounts {
       next.account.evict(child == null ? null : child.use(), next.bytes);
     }
     return new Closed(closed, freed);
-  }
-
-  private static Ranked rank(ConnectionAccount account, long bytes) {
-    return new Ranked(account, account.isAnonymous(), bytes * (1 + account.checks), bytes);
   }
 }

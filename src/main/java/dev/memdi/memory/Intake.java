@@ -27,23 +27,22 @@ public final class Intake {
   /** The connection. Its methods run on its event loop. */
   public interface Source {
     /** It may read again. */
-    void resume();
+    default void resume() {}
 
     /** Whether its requests can't end before the client sends more. */
-    boolean awaitsSender();
-  }
+    default boolean awaitsSender() {
+      return false;
+    }
 
-  /** A connection that keeps a backlog. */
-  public interface PipelineSource extends Source {
-    /** Its client has read nothing since the last check. */
-    void readsNothing();
+    /** A check has found that its output waits for the client. */
+    default void checkReader(boolean hasRead) {}
 
-    /** Its backlog must go, since the client reads too little and the memory is full. */
-    void dropBacklog();
+    /** Its backlog must go, since the client does not continue and the memory is full. */
+    default void dropBacklog() {}
   }
 
   volatile long held;
-  final Source source;
+  volatile Source source = new Source() {};
 
   private final ConnectionAccount connection;
   private final Reservation reservation;
@@ -52,14 +51,14 @@ public final class Intake {
   private final AtomicLong received = new AtomicLong(); // since the last check
   private volatile long advance; // the size to which the reservation has grown ahead of the input
   private volatile boolean closed;
+  private volatile boolean isBacklogFull;
+  private volatile int stalls; // checks in which the client has neither sent nor read
 
-  public Intake(ConnectionAccount connection, Source source) {
+  Intake(ConnectionAccount connection, MemoryAccount node, ConnectionAccount.Socket socket) {
     this.connection = connection;
-    this.reservation = connection.node.reserve(Use.REQUESTS);
-    this.backlog = connection.node.reserve(Use.PIPELINES);
-    this.source = source;
-    this.resume = () -> connection.socket.onLoop(source::resume);
-    connection.intake = this;
+    this.reservation = node.reserve(Use.REQUESTS);
+    this.backlog = node.reserve(Use.PIPELINES);
+    this.resume = () -> socket.onLoop(source::resume);
   }
 
   /**
@@ -106,7 +105,7 @@ public final class Intake {
 
   /** The client has sent that many bytes. */
   public void moved(long bytes) {
-    if (held > 0) {
+    if (held > 0 || backlog.bytes() > 0) {
       received.addAndGet(bytes);
     }
   }
@@ -138,17 +137,32 @@ public final class Intake {
 
   /** Sets the input that waits until the client reads its replies. */
   public void holdsBacklog(long bytes) {
-    var _ = backlog.stopWaiting();
-    backlog.set(bytes);
+    if (bytes == 0) {
+      backlog.close();
+    } else {
+      var _ = backlog.stopWaiting();
+      backlog.set(bytes);
+    }
   }
 
-  /** Whether a backlog of that size may grow by a read. If not, it resumes later. */
-  public boolean mayExtendBacklog(long bytes) {
-    return backlog.growOrWait(bytes + STEP, resume);
+  /**
+   * Whether a backlog of that size may grow by a read.
+   *
+   * @param mayTakeTurn if so, it waits for memory, and resumes later
+   */
+  public boolean mayExtendBacklog(long bytes, boolean mayTakeTurn) {
+    isBacklogFull = !mayTakeTurn && !backlog.child().fits(STEP);
+    return mayTakeTurn ? backlog.growOrWait(bytes + STEP, resume) : !isBacklogFull;
+  }
+
+  /** Whether its client stands still, while it or another one needs memory for a backlog. */
+  boolean blocksBacklogs() {
+    return stalls >= ConnectionAccount.SLOW_CHECKS
+        && (isBacklogFull || backlog.child().hasWaiters());
   }
 
   long backlogBytes() {
-    return backlog.bytes() + (backlog.isWaiting() ? STEP : 0);
+    return backlog.bytes();
   }
 
   /** Whether all requests together are so far above their limit that what can't wait is refused. */
@@ -158,8 +172,9 @@ public final class Intake {
 
   /** Whether the input that it has not paid for must be refused. */
   public boolean isOverdrawn() {
-    return (backlog.bytes() > 0 && backlog.child().used() > backlog.child().limit())
-        || (held > advance && !reservation.child().hasTurn(reservation) && isFarOverLimit());
+    ChildAccount all = backlog.child();
+    return (backlog.bytes() > 0 && !backlog.hasTurn() && all.used() > all.limit())
+        || (held > advance && !reservation.hasTurn() && isFarOverLimit());
   }
 
   /** All complete requests have ended, so the next one queues behind those of other clients. */
@@ -197,7 +212,8 @@ public final class Intake {
   }
 
   /** Gives way to waiting clients. A blocking command may last, and a small one needs no turn. */
-  synchronized void checked(boolean isSilent, boolean awaitsClient) {
+  synchronized void checked(boolean isSilent, boolean hasRead, boolean awaitsClient) {
+    stalls = awaitsClient && isSilent && !hasRead && !backlog.isWaiting() ? stalls + 1 : 0;
     boolean pauses = awaitsClient ? connection.checks > 1 && !isFarOverLimit() : held < STEP;
     if (reservation.child().hasWaiters()
         && !reservation.isWaiting()

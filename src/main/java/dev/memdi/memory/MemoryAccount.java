@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
 /** The account for a node's heap: its data, and a child for each other use. Thread-safe. */
 public final class MemoryAccount implements Extension {
   /** The interval of the checks while connections hold memory, or work waits for it. */
-  static final Duration CHECK = Duration.ofMillis(250);
+  public static final Duration CHECK = Duration.ofMillis(250);
 
   /** Refuses a command that would fit if no resharding had borrowed memory. */
   public static final Refusal LENT = RefusalKind.LENT.busy();

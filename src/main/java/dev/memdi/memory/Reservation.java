@@ -47,7 +47,7 @@ public final class Reservation {
   /** Grows to at least that size, if the child has free memory or this can have the turn. */
   public boolean tryGrowTo(long size) {
     long more = size - bytes();
-    boolean fits = more <= 0 || child.hasTurn(this) || child.fits(more) || child.takeTurn(this);
+    boolean fits = more <= 0 || hasTurn() || child.fits(more) || child.takeTurn(this);
     if (fits && more > 0) {
       child.add(raiseTo(size));
     }
@@ -61,6 +61,10 @@ public final class Reservation {
    */
   public boolean growOrWait(long size, Runnable whenGranted) {
     return tryGrowTo(size) || child.enqueue(this, size, whenGranted);
+  }
+
+  boolean hasTurn() {
+    return equals(child.turn);
   }
 
   boolean isWaiting() {

@@ -2,6 +2,7 @@ package dev.memdi.metrics;
 
 import dev.memdi.memory.ChildAccount;
 import dev.memdi.memory.HeapGuard;
+import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Use;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.statistics.NodeStatistics;
@@ -46,7 +47,8 @@ public final class NodeMeters {
   }
 
   public static void register(ClientMemory memory, PrometheusMeterRegistry meters) {
-    memory.account().children().forEach(child -> register(child, meters));
+    MemoryAccount account = memory.account();
+    account.children().forEach(child -> register(child, meters));
     Gauge.builder("memdi.client.memory.used.bytes", memory, ClientMemory::used)
         .description("Unsent replies and messages of all clients")
         .register(meters);
@@ -56,19 +58,17 @@ public final class NodeMeters {
     Gauge.builder("memdi.client.memory.waiting.reads", memory, ClientMemory::waitingReads)
         .description("Reads that wait for memory for their answers")
         .register(meters);
-    FunctionCounter.builder("memdi.client.memory.disconnects", memory, ClientMemory::closedClients)
+    FunctionCounter.builder(
+            "memdi.client.memory.disconnects", account.child(Use.REPLIES), ChildAccount::refusals)
         .description("Slow clients that were disconnected to free memory")
         .register(meters);
-    Gauge.builder(
-            "memdi.client.memory.state.bytes",
-            memory.account().child(Use.STATE),
-            ChildAccount::used)
+    Gauge.builder("memdi.client.memory.state.bytes", account.child(Use.STATE), ChildAccount::used)
         .description("What connections retain: names, subscriptions, watched keys and prefixes")
         .register(meters);
-    FunctionCounter.builder("memdi.heap.guard.refusals", memory.guard(), HeapGuard::refusals)
+    FunctionCounter.builder("memdi.heap.guard.refusals", account.guard(), HeapGuard::refusals)
         .description("Large requests that were refused because the heap was nearly full")
         .register(meters);
-    FunctionCounter.builder("memdi.heap.guard.disconnects", memory.guard(), HeapGuard::disconnects)
+    FunctionCounter.builder("memdi.heap.guard.disconnects", account.guard(), HeapGuard::disconnects)
         .description("Connections that were closed because the heap was nearly full")
         .register(meters);
   }

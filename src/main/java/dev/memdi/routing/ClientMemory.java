@@ -3,7 +3,6 @@ package dev.memdi.routing;
 import dev.memdi.config.Settings;
 import dev.memdi.memory.ChildAccount;
 import dev.memdi.memory.ConnectionAccounts;
-import dev.memdi.memory.HeapGuard;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Reservation;
 import dev.memdi.memory.Use;
@@ -94,10 +93,6 @@ public final class ClientMemory implements Extension {
     return account;
   }
 
-  public HeapGuard guard() {
-    return account.guard();
-  }
-
   public long limit() {
     return child.limit();
   }
@@ -112,10 +107,6 @@ public final class ClientMemory implements Extension {
 
   public int waitingReads() {
     return ofModerate.waiters() + ofLarge.waiters();
-  }
-
-  public long closedClients() {
-    return child.refusals();
   }
 
   /** Whether a large answer would have to wait. */

@@ -194,7 +194,7 @@ final class SessionWindow {
     if (refusal.isPresent()) {
       return refusal;
     }
-    return isBudgeted(pending) && memory.guard().refuses(pending.bytes())
+    return isBudgeted(pending) && memory.account().guard().refuses(pending.bytes())
         ? Optional.of(HeapGuard.FULL)
         : refuseUnreadable(pending);
   }

@@ -155,7 +155,7 @@ class MemoryAccountTest {
 
     assertThat(waiting("gone", 1).stopWaiting()).isTrue();
     assertThat(filler.stopWaiting()).isFalse();
-    assertThat(requests.hasTurn(filler)).isTrue();
+    assertThat(filler.hasTurn()).isTrue();
   }
 
   @Test
@@ -229,9 +229,56 @@ class MemoryAccountTest {
     assertThat(account.child(Use.STATE).refusals()).isOne();
   }
 
+  /** A client with unread replies, whose backlog needs more than the free memory. */
+  private FakeSocket backlog(String name, long bytes, boolean mayTakeTurn) {
+    FakeSocket socket = new FakeSocket(account, () -> events.add("closed " + name));
+    Intake intake =
+        socket.account.intakeOf(
+            new Intake.Source() {
+              @Override
+              public void resume() {
+                events.add("resumed " + name);
+              }
+
+              @Override
+              public void dropBacklog() {
+                events.add("dropped " + name);
+                socket.account.intake.holdsBacklog(0);
+              }
+            });
+    socket.account.hold(MIB, 0);
+    intake.holdsBacklog(bytes);
+    var _ = intake.mayExtendBacklog(bytes, mayTakeTurn);
+    return socket;
+  }
+
+  @Test
+  void fullBacklogStaysWhileItsClientReadsSlowly() {
+    FakeSocket slow = backlog("slow", account.child(Use.PIPELINES).limit(), false);
+    slow.readPerCheck = 25_000;
+    ring(MemoryAccount.CHECK, 3 * ConnectionAccount.SLOW_CHECKS);
+    assertThat(events).isEmpty();
+
+    slow.readPerCheck = 0;
+    ring(MemoryAccount.CHECK, ConnectionAccount.SLOW_CHECKS);
+    assertThat(events).containsExactly("dropped slow");
+  }
+
+  @Test
+  void backlogWhoseClientStandsStillLosesItsTurnToOneThatWaits() {
+    account.reserve(Use.PIPELINES).set(account.child(Use.PIPELINES).limit());
+    backlog("first", MIB, true);
+    ring(MemoryAccount.CHECK, 3 * ConnectionAccount.SLOW_CHECKS);
+    assertThat(events).isEmpty();
+
+    backlog("second", 2 * MIB, true);
+    ring(MemoryAccount.CHECK, 3 * ConnectionAccount.SLOW_CHECKS);
+    assertThat(events).containsExactly("dropped first", "resumed second");
+  }
+
   /** A connection whose client sends one request in pieces. */
   private final class Upload implements Intake.Source {
-    final Intake intake = new Intake(new FakeSocket(account, this::drop).account, this);
+    final Intake intake = new FakeSocket(account, this::drop).account.intakeOf(this);
     final long size;
     long arrived;
     boolean reads = true;

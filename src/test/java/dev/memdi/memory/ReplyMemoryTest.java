@@ -64,7 +64,7 @@ class ReplyMemoryTest {
     check(1);
 
     assertThat(events).containsExactlyInAnyOrder("read", "large");
-    assertThat(memory.closedClients()).isEqualTo(1);
+    assertThat(node.child(Use.REPLIES).refusals()).isEqualTo(1);
   }
 
   @Test

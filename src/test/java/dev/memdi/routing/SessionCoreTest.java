@@ -615,7 +615,7 @@ class SessionCoreTest {
 
   @Test
   void nearlyFullHeapRefusesOnlyLargeWritesThatCannotWait() {
-    memory.guard().collected(95, 100, true);
+    memory.account().guard().collected(95, 100, true);
     Request large = pop().of(setOf(100_000).operation());
 
     assertThat(core.add(new Submission(large, _ -> {}), 0)).contains(HeapGuard.FULL);

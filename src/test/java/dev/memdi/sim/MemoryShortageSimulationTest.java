@@ -20,7 +20,6 @@ import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -79,7 +78,7 @@ class MemoryShortageSimulationTest {
 
   @Test
   void followerAppliesCommittedWritesWithoutFreeMemory() {
-    for (Use use : EnumSet.complementOf(EnumSet.of(Use.PIPELINES))) { // that has no turn
+    for (Use use : Use.values()) {
       var _ = Accounts.fill(account(follower), use);
     }
 

@@ -1,7 +1,6 @@
 package dev.memdi.edge.output;
 
 import dev.memdi.memory.ConnectionAccount;
-import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Use;
 import dev.memdi.routing.ClientMemory;
 import io.netty.buffer.ByteBuf;
@@ -81,22 +80,16 @@ public final class PacedOutput extends ChannelDuplexHandler implements Connectio
   private boolean writing;
   private boolean probing;
 
-  private PacedOutput(Channel channel, String protocol, int idleBytes, MemoryAccount memory) {
-    this.channel = channel;
-    this.protocol = protocol;
-    this.account = new ConnectionAccount(memory, idleBytes, this);
-  }
-
   /**
    * Creates the handler of a channel. It belongs between TLS and the handlers of the protocol.
    *
    * @param idleBytes the heap of an idle connection of that protocol, which it pays until the close
    */
-  public static PacedOutput of(
-      Channel channel, String protocol, int idleBytes, ClientMemory memory) {
-    PacedOutput output = new PacedOutput(channel, protocol, idleBytes, memory.account());
-    channel.closeFuture().addListener(_ -> output.discard());
-    return output;
+  public PacedOutput(Channel channel, String protocol, int idleBytes, ClientMemory memory) {
+    this.channel = channel;
+    this.protocol = protocol;
+    this.account = new ConnectionAccount(memory.account(), idleBytes, this);
+    channel.closeFuture().addListener(_ -> discard());
   }
 
   public ConnectionAccount account() {
@@ -154,11 +147,6 @@ public final class PacedOutput extends ChannelDuplexHandler implements Connectio
    */
   public void probe() {
     probing = true;
-  }
-
-  private void pauseAfterProbe() {
-    probing = false;
-    pause(PROBE, PROBE_MILLIS);
   }
 
   private void pause(int reason, int millis) {
@@ -274,7 +262,8 @@ public final class PacedOutput extends ChannelDuplexHandler implements Connectio
   private void sendSlice(ChannelHandlerContext context, Piece piece) {
     int size = Math.min(probing ? 1 : SLICE, piece.bytes.readableBytes());
     if (probing && size > 0) {
-      pauseAfterProbe();
+      probing = false;
+      pause(PROBE, PROBE_MILLIS);
     }
     moved += size;
     sent.accept(size);

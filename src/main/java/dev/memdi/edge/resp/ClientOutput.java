@@ -7,11 +7,9 @@ import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.protocol.RequestQueue;
+import dev.memdi.memory.MemoryAccount;
 import io.netty.channel.ChannelHandlerContext;
 import java.time.Duration;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +36,9 @@ final class ClientOutput {
   private final Client client;
   private final GracefulClose gracefulClose;
   private final PacedOutput output;
-  private @Nullable Future<?> stall; // ends the connection while its output stays full
+  private Duration stalled = Duration.ZERO; // with a full output, and without progress
+  private long movedAtProgress;
+  private boolean isRefused;
   private long pushedBytes; // at least the unsent ones: a large reply must not count as messages
 
   ClientOutput(
@@ -120,45 +120,33 @@ final class ClientOutput {
     output.holdElsewhere(client.answers().unsent(), replies.heldBytes());
   }
 
-  /** The output is full. The client must make progress in each {@code slow-reader} period. */
-  void beginStall() {
-    if (stall == null) {
-      watchStall(backend.settings().node().resp().slowReader());
-    }
-  }
-
-  void endStall() {
-    if (stall != null) {
-      stall.cancel(false);
-      stall = null;
-    }
+  void progressed() {
+    stalled = Duration.ZERO;
+    movedAtProgress = output.moved() + inbox.received();
   }
 
   /** Drops the rest of a pipeline. The client gets the earlier replies and an error. */
   void refuseBacklog() {
-    inbox.dropForLackOfMemory();
-    gracefulClose.expectInput();
-    endStall();
-    watchStall(AFTER_REFUSAL);
+    if (!isRefused) {
+      isRefused = true;
+      inbox.dropForLackOfMemory();
+      gracefulClose.expectInput();
+      progressed();
+    }
   }
 
   /** The output stays full for the whole of a large reply, also while the client reads it. */
-  private void watchStall(Duration period) {
-    long before = output.moved() + inbox.received();
-    Runnable check =
-        () -> {
-          if (!context.channel().isActive() || context.channel().isWritable()) {
-            return;
-          }
-          if (output.moved() + inbox.received() - before >= PROGRESS) {
-            watchStall(period);
-          } else {
-            disconnect(
-                "has not read its replies for %d ms, and %d bytes of its requests are waiting"
-                    .formatted(period.toMillis(), inbox.parsed() + inbox.unparsed()));
-          }
-        };
-    stall = context.executor().schedule(check, period.toMillis(), TimeUnit.MILLISECONDS);
+  void checkProgress() {
+    Duration limit = isRefused ? AFTER_REFUSAL : backend.settings().node().resp().slowReader();
+    stalled = stalled.plus(MemoryAccount.CHECK);
+    if (context.channel().isWritable()
+        || output.moved() + inbox.received() - movedAtProgress >= PROGRESS) {
+      progressed();
+    } else if (stalled.compareTo(limit) > 0) {
+      disconnect(
+          "has not read its replies for %d ms, and %d bytes of its requests are waiting"
+              .formatted(limit.toMillis(), inbox.parsed() + inbox.unparsed()));
+    }
   }
 
   void disconnect(String why) {

@@ -118,16 +118,19 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   /** What the {@link Intake} asks and tells. */
-  private final class Input implements Intake.PipelineSource {
+  private final class Input implements Intake.Source {
     @Override
     public void resume() {
       updateReading(opened(active));
     }
 
     @Override
-    public void readsNothing() {
-      inbox().readsNothing();
-      resume();
+    public void checkReader(boolean hasRead) {
+      if (!hasRead) {
+        inbox().readsNothing();
+        resume();
+      }
+      output().checkProgress();
     }
 
     @Override
@@ -148,14 +151,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
   public void channelActive(ChannelHandlerContext context) {
     active = context;
     GuardedNode access = node.apply(context.channel());
-    PacedOutput paced = PacedOutput.of(context.channel(), "Redis", IDLE_BYTES, backend.memory());
+    PacedOutput paced = new PacedOutput(context.channel(), "Redis", IDLE_BYTES, backend.memory());
     context.pipeline().addBefore(context.name(), null, paced);
     RequestQueue inbox =
         new RequestQueue(
             backend.settings(),
             backend.live()::limits,
             backend.memory().account(),
-            new Intake(paced.account(), new Input()),
+            paced.account().intakeOf(new Input()),
             this::isUnauthenticated);
     this.inbox = inbox;
     Client opened =
@@ -212,7 +215,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
       return;
     }
     pipeline().endWaitIfClientLeft();
-    output().endStall();
     output().countMemory();
     inbox().whenClosed(this::release);
     boolean isLocal = !(context.channel() instanceof DuplexChannel); // ends with its HTTP request
@@ -386,10 +388,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) throws Exception {
-    boolean writable = context.channel().isWritable();
     updateReading(context);
-    if (writable) {
-      output().endStall();
+    if (context.channel().isWritable()) {
+      output().progressed();
       // in a task, since this event may come between two pieces of a reply
       onThread(
           context,
@@ -398,8 +399,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
             pushAnswers(context);
             advance(context);
           });
-    } else {
-      output().beginStall();
     }
     super.channelWritabilityChanged(context);
   }

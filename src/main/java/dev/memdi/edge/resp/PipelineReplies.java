@@ -132,7 +132,8 @@ final class PipelineReplies {
   boolean hasRoom() {
     return context.channel().isWritable()
         || (batchSize.hadShortReplies()
-            && client.stats().connection().unsent() > ClientMemory.SMALL // not a mere pause
+            && client.stats().connection().output().unsent()
+                > ClientMemory.SMALL // not a mere pause
             && backend.memory().used() < backend.memory().limit() / 2);
   }
 

@@ -265,7 +265,7 @@ class GrpcServerTest extends GrpcEdgeFixture {
 
   @Test
   void largeRequestIsRefusedWhileTheHeapIsNearlyFull() {
-    HeapGuard guard = backend(settings()).memory().guard();
+    HeapGuard guard = backend(settings()).memory().account().guard();
     guard.collected(95, 100, true);
     try {
       new RawCall(client, SET, valueOf(100_000))

@@ -23,7 +23,7 @@ class PacedOutputTest {
   private final ClientMemory memory =
       new ClientMemory(new MemoryAccount(rules, (_, task) -> checks.add(task)), Runnable::run);
   private final EmbeddedChannel channel = new EmbeddedChannel();
-  private final PacedOutput output = PacedOutput.of(channel, "test", 0, memory);
+  private final PacedOutput output = new PacedOutput(channel, "test", 0, memory);
 
   PacedOutputTest() {
     channel.pipeline().addLast(output);

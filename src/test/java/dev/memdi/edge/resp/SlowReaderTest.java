@@ -6,6 +6,7 @@ import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Reservation;
 import dev.memdi.memory.Use;
 import dev.memdi.testing.Await;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.TestInstance;
 class SlowReaderTest {
   private static final String LARGE = "memdi.limits.session-pending-bytes = 32MiB";
 
+  /** Far more than the sockets' buffers and {@code session-pending-bytes} take. */
   private static final int SWAPS = 4000;
 
   private RespNode started;
@@ -36,10 +38,9 @@ class SlowReaderTest {
     started.close();
   }
 
-  /** Far more than the sockets' buffers and {@code session-pending-bytes} take. */
-  private static void writeSwaps(RawRespClient client, String key) {
+  private static void writeSwaps(RawRespClient client, String key, int swaps) {
     assertThat(client.call("SET", key, page(0))).isEqualTo("+OK");
-    for (int i = 1; i <= SWAPS; i++) {
+    for (int i = 1; i <= swaps; i++) {
       client.send("SET", key, page(i), "GET");
     }
   }
@@ -52,11 +53,31 @@ class SlowReaderTest {
   void aClientMayWriteALongPipelineBeforeItReads() {
     try (RespNode node = started.server("");
         RawRespClient client = node.raw(0)) {
-      writeSwaps(client, "page");
-      for (int i = 0; i < SWAPS; i++) {
-        assertThat(client.read()).isEqualTo(page(i));
-      }
-      assertThat(client.call("PING")).isEqualTo("+PONG");
+      swapAndThenRead(client, "page", SWAPS);
+    }
+  }
+
+  private static void swapAndThenRead(RawRespClient client, String key, int swaps) {
+    writeSwaps(client, key, swaps);
+    for (int i = 0; i < swaps; i++) {
+      assertThat(client.read()).isEqualTo(page(i));
+    }
+    assertThat(client.call("PING")).isEqualTo("+PONG");
+  }
+
+  @Test
+  void pipelinesWithinTheLimitOfAConnectionTakeTurnsWithoutFreeMemory() {
+    Reservation others =
+        MemoryAccount.of(started.cluster().node(0).system()).reserve(Use.PIPELINES);
+    others.set(others.child().limit());
+    try (RespNode node = started.server(LARGE);
+        RawRespClient first = node.raw(0);
+        RawRespClient second = node.raw(0)) {
+      var beside = CompletableFuture.runAsync(() -> swapAndThenRead(first, "first", 2500));
+      swapAndThenRead(second, "second", 2500);
+      beside.join();
+    } finally {
+      others.close();
     }
   }
 
@@ -68,7 +89,7 @@ class SlowReaderTest {
     try (RespNode node = started.server("");
         RawRespClient client = node.raw(0);
         RawRespClient other = node.raw(0)) {
-      writeSwaps(client, "refused");
+      writeSwaps(client, "refused", SWAPS);
       int answered = 0;
       String reply = client.read();
       for (; reply.equals(page(answered)); reply = client.read()) {

@@ -27,7 +27,8 @@ class HeapWatchTest {
   /** One reading of a concurrent collection refuses no request yet. */
   private static HeapGuard nearlyFullGuard() {
     ActorSystem<?> system = SharedClusters.oneNode().node(0).system();
-    HeapGuard guard = ClientMemory.of(system, Settings.from(system.settings().config())).guard();
+    HeapGuard guard =
+        ClientMemory.of(system, Settings.from(system.settings().config())).account().guard();
     guard.collected(91, 100, false);
     return guard;
   }

@@ -57,8 +57,8 @@ final class GrpcConnection implements Intake.Source {
     this.channel = channel;
     this.loop = channel.eventLoop();
     this.draining = draining;
-    this.output = PacedOutput.of(channel, "gRPC", IDLE_BYTES, backend.memory());
-    this.intake = new Intake(output.account(), this);
+    this.output = new PacedOutput(channel, "gRPC", IDLE_BYTES, backend.memory());
+    this.intake = output.account().intakeOf(this);
     this.ofCalls = output.account().state(false);
     channel.closeFuture().addListener(_ -> intake.close());
     channel.pipeline().addFirst(new Pause()).addLast(output);

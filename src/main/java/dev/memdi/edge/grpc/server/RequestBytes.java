@@ -105,7 +105,7 @@ final class RequestBytes extends ServerStreamTracer {
           "the request is over the limit of %d bytes (memdi.limits.message)"
               .formatted(backend.largestMessage()));
     }
-    return holds(Intake.costOf(bytes)) && !backend.memory().guard().refuses(bytes)
+    return holds(Intake.costOf(bytes)) && !backend.memory().account().guard().refuses(bytes)
         ? null
         : CallFailure.of(new Refusal.Busy("the memory for requests"));
   }

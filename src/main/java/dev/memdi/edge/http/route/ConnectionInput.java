@@ -29,7 +29,7 @@ public final class ConnectionInput implements Intake.Source {
   /** {@code working} tells whether a request is open. */
   public ConnectionInput(ConnectionAccount account, Channel channel, BooleanSupplier working) {
     this.channel = channel;
-    this.intake = new Intake(account, this);
+    this.intake = account.intakeOf(this);
     this.working = working;
   }
 

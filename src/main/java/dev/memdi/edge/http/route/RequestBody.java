@@ -108,11 +108,14 @@ public final class RequestBody {
   private synchronized boolean take(long bytes) {
     long size = held.addAndGet(bytes);
     paid.set(paid.bytes() + Intake.costOf(bytes));
-    return !paid.child().refusesOverdraft(paid) && !backend.memory().guard().refuses(size);
+    return !paid.child().refusesOverdraft(paid)
+        && !backend.memory().account().guard().refuses(size);
   }
 
   private boolean takeArrived(int bytes) {
-    return input == null ? take(bytes) : !backend.memory().guard().refuses(held.addAndGet(bytes));
+    return input == null
+        ? take(bytes)
+        : !backend.memory().account().guard().refuses(held.addAndGet(bytes));
   }
 
   private void expect(long length) {

@@ -109,7 +109,7 @@ public final class ConnectionStreams {
 
   public RequestPipeline serve(Channel channel) {
     protocolCheck.addTo(channel);
-    PacedOutput output = PacedOutput.of(channel, "HTTP", IDLE_BYTES, memory);
+    PacedOutput output = new PacedOutput(channel, "HTTP", IDLE_BYTES, memory);
     channel.pipeline().addLast(output);
     RequestFraming framing = new RequestFraming(maxHead);
     RequestPipeline pipeline =

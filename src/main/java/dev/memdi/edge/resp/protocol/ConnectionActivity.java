@@ -42,11 +42,6 @@ public record ConnectionActivity(Channel channel, RequestQueue inbox, PacedOutpu
     return channel instanceof UnixChannel unix ? unix.fd().intValue() : -1;
   }
 
-  /** The memory of replies that are not sent yet. */
-  public long unsent() {
-    return output.unsent();
-  }
-
   /** Whether the client has closed its output; it may still read replies. */
   public boolean isInputClosed() {
     return channel instanceof DuplexChannel duplex

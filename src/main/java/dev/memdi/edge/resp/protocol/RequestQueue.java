@@ -142,12 +142,10 @@ public final class RequestQueue {
     return removed;
   }
 
-  /** Adds input; ignores it after a protocol error or after {@link #close}. */
-  public void append(ByteBuf more) {
-    append(more, true);
-  }
-
-  /** See {@link #shouldRead} for {@code clientReadsReplies}. */
+  /**
+   * Adds input; ignores it after a protocol error or after {@link #close}. See {@link #shouldRead}
+   * for {@code clientReadsReplies}.
+   */
   public void append(ByteBuf more, boolean clientReadsReplies) {
     if (protocolError != null || closed) {
       dropped += more.readableBytes();
@@ -329,7 +327,6 @@ public final class RequestQueue {
         deferred ? unread.length() : parser.parsed()); // deferred input counts as parsed
     unparsed.setOpaque(deferred ? 0 : unread.length() + backlogBytes);
     intake.holdsBacklog(costOfBacklog());
-
     ofListener.setOpaque(listener.bytes());
     countAll();
   }
@@ -360,7 +357,7 @@ public final class RequestQueue {
     if (protocolError != null) {
       return true; // the input is dropped
     } else if (extendsBacklog(clientReadsReplies)) {
-      return intake.mayExtendBacklog(costOfBacklog());
+      return intake.mayExtendBacklog(costOfBacklog(), unparsed() < maxUnparsed);
     } else if (clientReadsReplies && (isBusy || hasWork())) {
       return intake.mayReadAhead();
     }
@@ -434,6 +431,7 @@ public final class RequestQueue {
   public void executed(long queued) {
     taken = Math.min(taken, 2 * Intake.costOf(queued));
     ofListener.setOpaque(listener.bytes());
+    intake.holdsBacklog(costOfBacklog()); // frees what it has reserved for a read that never came
     started(started);
   }
 

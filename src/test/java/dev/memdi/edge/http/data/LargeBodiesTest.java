@@ -66,7 +66,7 @@ class LargeBodiesTest extends HttpEdgeFixture {
   @Test
   void largeBodyIsRefusedWhileTheHeapIsNearlyFull() {
     String value = "x".repeat(200_000);
-    HeapGuard guard = ClientMemory.of(system(), settings().get()).guard();
+    HeapGuard guard = ClientMemory.of(system(), settings().get()).account().guard();
     guard.collected(95, 100, true);
     Answer refused = put("/kv/k", value);
     guard.collected(0, 100, true);

@@ -85,7 +85,7 @@ class ChannelEventsTest {
         .pipeline()
         .addFirst(
             fullSocket,
-            PacedOutput.of(channel, "HTTP", 0, Accounts.replies(8 << 20, Runnable::run)));
+            new PacedOutput(channel, "HTTP", 0, Accounts.replies(8 << 20, Runnable::run)));
     var _ = channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[1 << 20]));
 
     for (int i = 0; i < 5; i++) {

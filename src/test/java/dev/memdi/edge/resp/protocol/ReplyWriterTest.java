@@ -88,7 +88,7 @@ class ReplyWriterTest {
     halves.add(inner);
     ClientMemory memory = Accounts.replies(1 << 30, Runnable::run);
     EmbeddedChannel channel = new EmbeddedChannel();
-    PacedOutput output = PacedOutput.of(channel, "test", 0, memory);
+    PacedOutput output = new PacedOutput(channel, "test", 0, memory);
     channel.pipeline().addLast(output, new ChannelInboundHandlerAdapter());
 
     ReplyWriter.write(

@@ -50,7 +50,7 @@ class RequestQueueTest {
   }
 
   private RequestQueue connection(Settings settings, boolean anonymous) {
-    Intake intake = new Intake(Accounts.connection(account), resumes);
+    Intake intake = Accounts.connection(account).intakeOf(resumes);
     return new RequestQueue(settings, settings::limits, account, intake, () -> anonymous);
   }
 
@@ -62,7 +62,7 @@ class RequestQueueTest {
   private RequestQueue uploading() {
     RequestQueue connection = connection(SETTINGS, false);
     String begun = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$100000\r\n" + "v".repeat(60_000);
-    connection.append(Unpooled.copiedBuffer(begun, US_ASCII));
+    connection.append(Unpooled.copiedBuffer(begun, US_ASCII), true);
     return connection;
   }
 
@@ -70,8 +70,8 @@ class RequestQueueTest {
   void nearlyFullHeapSkipsALargeRequestBeforeItsBytesArrive() {
     guard.collected(95, 100, true);
 
-    inbox.append(Unpooled.copiedBuffer("*2\r\n$4\r\nECHO\r\n$100000\r\n", US_ASCII));
-    inbox.append(Unpooled.copiedBuffer("v".repeat(100_000) + "\r\nPING\r\n", US_ASCII));
+    inbox.append(Unpooled.copiedBuffer("*2\r\n$4\r\nECHO\r\n$100000\r\n", US_ASCII), true);
+    inbox.append(Unpooled.copiedBuffer("v".repeat(100_000) + "\r\nPING\r\n", US_ASCII), true);
 
     assertThat(inbox.first().error()).isEqualTo("BUSY this node's heap is full: try again later");
     inbox.removeFirst();
@@ -84,7 +84,7 @@ class RequestQueueTest {
     RequestQueue[] strangers = new RequestQueue[2];
     for (int i = 0; i < strangers.length; i++) {
       strangers[i] = connection(SETTINGS, true);
-      strangers[i].append(Unpooled.copiedBuffer("AUTH " + "x".repeat(6000), US_ASCII));
+      strangers[i].append(Unpooled.copiedBuffer("AUTH " + "x".repeat(6000), US_ASCII), true);
     }
 
     assertThat(strangers[0].protocolError()).isEmpty();
@@ -98,7 +98,7 @@ class RequestQueueTest {
   void longPipelineOfAnAnonymousClientTakesNoMemoryOfUsers() {
     Accounts.fill(account, Use.ANONYMOUS);
     RequestQueue stranger = connection(SETTINGS, true);
-    stranger.append(pings(5000));
+    stranger.append(pings(5000), true);
     for (int i = 0; i < 8; i++) {
       assertThat(stranger.protocolError()).as("it may still authenticate").isEmpty();
       stranger.removeFirst();
@@ -120,7 +120,7 @@ class RequestQueueTest {
             return kept.get();
           }
         });
-    inbox.append(pings(1));
+    inbox.append(pings(1), true);
     inbox.removeFirst();
     assertThat(held(Use.REQUESTS)).isGreaterThan(40_000);
 
@@ -131,7 +131,7 @@ class RequestQueueTest {
 
   @Test
   void emptyArgumentsCountWhileTheyArrive() {
-    inbox.append(Unpooled.copiedBuffer("*2000\r\n" + "$0\r\n\r\n".repeat(1000), US_ASCII));
+    inbox.append(Unpooled.copiedBuffer("*2000\r\n" + "$0\r\n\r\n".repeat(1000), US_ASCII), true);
 
     assertThat(held(Use.REQUESTS)).isGreaterThan(40_000);
   }
@@ -141,13 +141,13 @@ class RequestQueueTest {
     Reservation others = Accounts.fill(account, Use.REQUESTS);
     RequestQueue large = uploading();
     assertThat(large.hasMemoryToRead(true, false)).isFalse();
-    inbox.append(pings(3));
+    inbox.append(pings(3), true);
     assertThat(inbox.hasMemoryToRead(true, false)).as("small requests go on").isTrue();
 
     others.close();
     assertThat(resumes.count).isEqualTo(1);
     assertThat(large.hasMemoryToRead(true, false)).isTrue();
-    large.append(Unpooled.copiedBuffer("v".repeat(40_000) + "\r\n", US_ASCII));
+    large.append(Unpooled.copiedBuffer("v".repeat(40_000) + "\r\n", US_ASCII), true);
     assertThat(large.first().error()).isNull();
     large.removeFirst();
     large.close();
@@ -162,7 +162,7 @@ class RequestQueueTest {
   void plainSetsCountUntilTheyHaveEnded() {
     String set = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$50000\r\n" + "v".repeat(50_000) + "\r\n";
     RequestQueue usual = connection(Settings.from(ConfigFactory.load()), false);
-    usual.append(Unpooled.copiedBuffer(set, US_ASCII));
+    usual.append(Unpooled.copiedBuffer(set, US_ASCII), true);
 
     usual.remove(Objects.requireNonNull(usual.plainSets(1)));
     assertThat(held(Use.REQUESTS)).isGreaterThan(100_000);
@@ -174,7 +174,7 @@ class RequestQueueTest {
   @Test
   void queuedCommandsCountUntilTheirTransactionHasEnded() {
     RequestQueue large = uploading();
-    large.append(Unpooled.copiedBuffer("v".repeat(40_000) + "\r\n", US_ASCII));
+    large.append(Unpooled.copiedBuffer("v".repeat(40_000) + "\r\n", US_ASCII), true);
     long weight = large.first().weight();
     large.removeFirst();
 
@@ -191,9 +191,8 @@ class RequestQueueTest {
 
   @Test
   void slowReadersShareTheMemoryForUnparsedInput() {
-    Reservation others = account.reserve(Use.PIPELINES);
-    others.set(others.child().limit());
-    inbox.append(pings(1000));
+    Reservation others = Accounts.fill(account, Use.PIPELINES);
+    inbox.append(pings(1000), true);
     assertThat(inbox.hasMemoryToRead(false, false)).isFalse();
 
     others.close();
@@ -203,12 +202,28 @@ class RequestQueueTest {
   }
 
   @Test
+  void memoryForABacklogThatNeverCameIsFreedAfterTheBatch() {
+    while (inbox.shouldRead(true)) {
+      inbox.append(pings(1), true);
+    }
+    assertThat(inbox.hasMemoryToRead(false, false)).isTrue();
+    assertThat(held(Use.PIPELINES)).isPositive();
+    while (inbox.hasRequest()) {
+      inbox.removeFirst();
+    }
+
+    inbox.executed(0);
+
+    assertThat(held(Use.PIPELINES)).isZero();
+  }
+
+  @Test
   void inputAfterCloseIsReadAndDropped() {
-    inbox.append(pings(1000));
+    inbox.append(pings(1000), true);
     assertThat(inbox.shouldRead(true)).isFalse();
 
     inbox.close();
-    inbox.append(pings(1000));
+    inbox.append(pings(1000), true);
 
     assertThat(inbox.shouldRead(true)).isTrue();
     assertThat(held(Use.REQUESTS)).isZero();
@@ -273,7 +288,7 @@ class RequestQueueTest {
     Accounts.fill(account, Use.REQUESTS);
     RequestQueue usual = connection(Settings.from(ConfigFactory.load()), false);
 
-    usual.append(pings(5000));
+    usual.append(pings(5000), true);
 
     assertThat(usual.parsed()).isLessThan(2000);
     assertThat(usual.hasMemoryToRead(true, false)).isFalse();

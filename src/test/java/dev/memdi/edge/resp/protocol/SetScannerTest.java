@@ -30,7 +30,7 @@ class SetScannerTest {
     Random random = new Random(seed);
     byte[] input = input(random);
     RequestQueue parsed = queue();
-    parsed.append(Unpooled.wrappedBuffer(input));
+    parsed.append(Unpooled.wrappedBuffer(input), true);
     List<WireRequest> expected = new ArrayList<>();
     while (parsed.hasRequest()) {
       expected.add(parsed.first());
@@ -43,7 +43,7 @@ class SetScannerTest {
     int at = 0;
     while (at < input.length || !scanned.isEmpty()) {
       int length = Math.min(random.nextInt(90), input.length - at);
-      scanned.append(Unpooled.wrappedBuffer(input, at, length));
+      scanned.append(Unpooled.wrappedBuffer(input, at, length), true);
       at += length;
       for (int batches = random.nextInt(4); batches > 0; batches--) {
         take(scanned, found);
@@ -78,10 +78,10 @@ class SetScannerTest {
   @Example
   void setsStayInOneBatchWithTheCommandBehindThem() {
     RequestQueue inbox = queue();
-    inbox.append(Unpooled.copiedBuffer(request("sEt", "k", "v"), StandardCharsets.US_ASCII));
+    inbox.append(Unpooled.copiedBuffer(request("sEt", "k", "v"), StandardCharsets.US_ASCII), true);
     assertThat(inbox.plainSets(10)).isNotNull();
 
-    inbox.append(Unpooled.copiedBuffer(request("DEL", "a", "b"), StandardCharsets.US_ASCII));
+    inbox.append(Unpooled.copiedBuffer(request("DEL", "a", "b"), StandardCharsets.US_ASCII), true);
     assertThat(inbox.plainSets(10)).isNull();
   }
 
@@ -90,9 +90,10 @@ class SetScannerTest {
     String one = request("SET", "k", "v");
     for (int cut = 0; cut < one.length(); cut++) {
       RequestQueue inbox = queue();
-      inbox.append(Unpooled.copiedBuffer(one + one.substring(0, cut), StandardCharsets.US_ASCII));
+      inbox.append(
+          Unpooled.copiedBuffer(one + one.substring(0, cut), StandardCharsets.US_ASCII), true);
       inbox.remove(Objects.requireNonNull(inbox.plainSets(10)));
-      inbox.append(Unpooled.copiedBuffer(one.substring(cut), StandardCharsets.US_ASCII));
+      inbox.append(Unpooled.copiedBuffer(one.substring(cut), StandardCharsets.US_ASCII), true);
 
       assertThat(inbox.plainSets(10)).as("cut at %d", cut).isNotNull();
     }
@@ -133,7 +134,7 @@ class SetScannerTest {
 
   private static RequestQueue queue() {
     MemoryAccount account = Accounts.ample();
-    Intake intake = new Intake(Accounts.connection(account), new RequestQueueTest.Resumes());
+    Intake intake = Accounts.connection(account).intakeOf(new RequestQueueTest.Resumes());
     return new RequestQueue(SETTINGS, SETTINGS::limits, account, intake, () -> false);
   }
 }

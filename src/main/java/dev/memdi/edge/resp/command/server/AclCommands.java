@@ -20,7 +20,6 @@ import dev.memdi.command.CommandException;
 import dev.memdi.config.AccessSettings;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
-import dev.memdi.edge.resp.client.ConnectionMemory;
 import dev.memdi.edge.resp.client.PushedAnswers;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
@@ -30,7 +29,6 @@ import dev.memdi.edge.resp.dispatch.CommandDispatcher;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.WireRequest;
-import dev.memdi.memory.Use;
 import dev.memdi.routing.Administration.Verdict;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -334,11 +332,7 @@ public final class AclCommands {
             _ -> {},
             new PushedAnswers(0, () -> {}),
             () -> {},
-            new ConnectionMemory(
-                asked.backend().memory().account().reserve(Use.STATE),
-                asked.backend().memory().account().reserve(Use.ANONYMOUS),
-                () -> 0,
-                () -> false));
+            client.memory());
     Call call = new Call(command, arguments, tried, asked.backend());
     try {
       call.checkPermissions();

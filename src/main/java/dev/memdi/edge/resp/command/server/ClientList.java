@@ -137,7 +137,7 @@ final class ClientList {
     ConnectionActivity connection = stats.connection();
     long unparsed = connection.inbox().unparsed();
     long parsed = connection.inbox().parsed();
-    long unsent = connection.unsent();
+    long unsent = connection.output().unsent();
     long queued = client.transaction().map(Transaction::weight).orElse(0L);
     return Stream.<Map.Entry<String, Object>>of(
             Map.entry("id", client.id()),
