@@ -317,11 +317,21 @@ public final class RespEdge {
         });
   }
 
-  /** Completes when all connections are closed, or after {@code within}. */
+  /** Completes when all connections have ended, or after {@code within}. */
   private CompletionStage<Done> closed(Duration within) {
     CompletableFuture<Done> closed = new CompletableFuture<>();
-    connections.newCloseFuture().addListener(all -> closed.complete(Done.getInstance()));
+    connections.newCloseFuture().addListener(_ -> awaitDepartedClients(closed));
     return closed.completeOnTimeout(Done.getInstance(), within.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** Their channels are closed, but their commands still run. */
+  private void awaitDepartedClients(CompletableFuture<Done> ended) {
+    if (backend.clients().open().stream()
+        .allMatch(client -> client.stats().connection().channel().isActive())) {
+      ended.complete(Done.getInstance());
+    } else if (!ended.isDone()) {
+      var _ = threads.schedule(() -> awaitDepartedClients(ended), 10, TimeUnit.MILLISECONDS);
+    }
   }
 
   private static void onConnection(Channel channel, Consumer<GracefulClose> what) {

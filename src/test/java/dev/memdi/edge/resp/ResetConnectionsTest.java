@@ -3,6 +3,7 @@ package dev.memdi.edge.resp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.typesafe.config.ConfigFactory;
 import dev.memdi.Memdi;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.memory.Accounts;
@@ -12,6 +13,7 @@ import dev.memdi.memory.Use;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.Routers;
 import dev.memdi.routing.Submission;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
@@ -20,6 +22,8 @@ import io.netty.channel.epoll.Epoll;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,6 +44,7 @@ class ResetConnectionsTest {
       new AtomicReference<>(Runnable::run);
 
   private static Memdi node;
+  private static Routers routers;
   private static int port;
 
   private final CompletableFuture<Runnable> held = new CompletableFuture<>();
@@ -78,7 +83,8 @@ class ResetConnectionsTest {
           }
         };
     String settings = "memdi.node.resp.in-flight-bytes = 4KiB"; // the rest waits unparsed
-    port = RespNode.serve(node, settings, node.routers().with(_ -> router), FixedAccess.OPEN);
+    routers = node.routers().with(_ -> router);
+    port = RespNode.serve(node, settings, routers, FixedAccess.OPEN);
   }
 
   @BeforeEach
@@ -160,6 +166,27 @@ class ResetConnectionsTest {
     write.run();
 
     assertThat(countAtTheEnd()).isEqualTo("1");
+  }
+
+  @Test
+  void serverThatStopsFirstRunsThePipeline() {
+    var config = ConfigFactory.parseString("pekko.actor.provider = local");
+    ActorSystem<Void> system =
+        ActorSystem.create(
+            Behaviors.empty(), "stopping", config.withFallback(ConfigFactory.load()));
+    try (var leaving =
+        new RawRespClient(RespNode.serve(system, node, "", routers, FixedAccess.OPEN))) {
+      NEXT.set(held::complete);
+      leaving.write((INCR + "SELECT 0\r\n").repeat(100));
+      Runnable write = held.join();
+      leaving.leave(true);
+      system.terminate();
+      write.run();
+    }
+
+    system.getWhenTerminated().toCompletableFuture().join();
+
+    assertThat(observer.call("GET", "reset:count")).isEqualTo("100");
   }
 
   /** The connection's thread stands still between a reply and its flush. */
