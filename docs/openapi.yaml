@@ -3178,7 +3178,10 @@ components:
                 type: integer
                 format: int64
                 description: Log entries that the new replica still lacks; missing while it has no data
-              why: {type: string, description: The reason, examples: [operator, copies, drain, zones, full, space]}
+              why:
+                type: string
+                description: The reason; copies if a replica was missing, stalled if an earlier move was cancelled
+                examples: [operator, copies, drain, zones, full, space, stalled]
               percent: {type: integer, description: How much of its data the new replica has}
               copied:
                 type: integer
@@ -3287,7 +3290,7 @@ components:
                 description: The nodes that should hold the replicas; empty if nothing was decided
               members: {type: array, items: {type: string}, description: The nodes that hold them}
               leader: {type: [string, 'null']}
-              why: {type: [string, 'null'], description: 'Why the replica assignment or the leader changed last: as for moves, or adopted, leaders, requests (only if an earlier release has stored it)'}
+              why: {type: [string, 'null'], description: 'Why the replica assignment or the leader changed last: as for moves, or another word such as adopted or leaders'}
               since: {type: [string, 'null'], format: date-time}
               keys: {type: [integer, 'null'], format: int64}
               bytes: {type: [integer, 'null'], format: int64, description: The size of keys and values}

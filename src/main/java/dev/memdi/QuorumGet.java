@@ -32,7 +32,10 @@ public final class QuorumGet {
     return await(false, Duration.ofNanos(unit.toNanos(timeout))).filter(Copies::areMajority);
   }
 
-  /** Waits for all replicas. Returns nothing if they don't answer in time. */
+  /**
+   * Waits for all replicas. Returns nothing if they don't answer in time. The answers miss no write
+   * with {@code ack = quorum}, unless the acknowledging replica has restarted or left.
+   */
   public Optional<Copies> awaitAll(long timeout, TimeUnit unit) {
     return await(true, Duration.ofNanos(unit.toNanos(timeout))).filter(Copies::areAll);
   }
