@@ -11,7 +11,12 @@ import dev.memdi.leaderless.wire.StatesCodec;
 import dev.memdi.table.layered.DeltaDecoder;
 import java.util.Optional;
 
-/** Reads a log into an empty partition: its snapshot in either format, then its events. */
+/**
+ * Reads a log into an empty partition: its snapshot in either format, then its events.
+ *
+ * <p>With a storage engine, a snapshot of pages is merged into a new store, with a flush for each
+ * full delta. No snapshot names that store yet, so a crash only repeats the work.
+ */
 public final class PartitionLoader {
   private final DurableLog.Recovered<StoredPartition> found;
   private final PartitionState state;

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs scripts of disk faults, alone or together with a {@link Nemesis}. A fault that is impossible
- * at its time is skipped and counted.
+ * at its time is skipped and counted. The scripts are separate, so they don't change the other
+ * faults of a seed.
  */
 public final class DiskNemesis {
   private final World world;
