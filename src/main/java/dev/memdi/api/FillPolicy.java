@@ -4,7 +4,7 @@ import java.util.function.DoubleSupplier;
 
 /**
  * Decides at which fill a shard refuses writes and a search index fails. A fill is a node's data,
- * with its indexes, as a part of its limit. {@code docs/internals/search.md} lists all cases.
+ * with its indexes, as a part of its limit. {@code FillPolicyTest} lists all cases.
  *
  * <p>Keys can't be rebuilt and indexes can, so large indexes yield to other keyspaces, their
  * neighbours. Their keyspace refuses writes a margin before a neighbour would evict or be refused,

@@ -12,7 +12,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FillPolicyTest {
   private static final double NEVER = Double.POSITIVE_INFINITY;
 
-  /** The table of docs/internals/search.md, in percent. */
   @ParameterizedTest(name = "{0} beside {1} reserves up to {2} % and fails above {3} %")
   @CsvSource(
       textBlock =
