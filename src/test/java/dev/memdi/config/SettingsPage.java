@@ -27,6 +27,23 @@ final class SettingsPage {
     return live() + String.join("", sections(reference).values()) + parameters();
   }
 
+  /** Drops the lines from each comment "For developers" to the end of its block or of the file. */
+  static List<String> withoutDeveloperSettings(List<String> reference) {
+    List<String> kept = new ArrayList<>();
+    int openBlocks = 0; // counted from the marker's own block
+    for (String line : reference.stream().map(String::strip).toList()) {
+      if (openBlocks > 0) {
+        openBlocks += line.endsWith("{") ? 1 : line.equals("}") ? -1 : 0;
+      } else if (line.startsWith("# For developers")) {
+        openBlocks = 1;
+      }
+      if (openBlocks == 0) {
+        kept.add(line);
+      }
+    }
+    return kept;
+  }
+
   private static String live() {
     return "\n## Live settings\n\n| setting | a keyspace's own value | minimum for `memdi set` |\n|---|---|---|\n"
         + SettingTable.in(Scope.CLUSTER, Scope.KEYSPACE, Scope.LOG, Scope.PARAMETER)
@@ -147,9 +164,13 @@ final class SettingsPage {
 
   private static String parameters() {
     Settings defaults = Settings.from(ConfigFactory.empty());
+    String withoutEffect =
+        SettingTable.in(Scope.NO_EFFECT)
+            .flatMap(row -> row.names().stream())
+            .collect(joining("`, `", "`CONFIG SET` accepts these, but they have no effect: `", "`."));
     return "\n## Parameters of CONFIG GET and CONFIG SET\n\n| name | default | setting | `CONFIG SET` |\n|---|---|---|---|\n"
         + SettingTable.ROWS.stream()
-            .filter(row -> !row.names().isEmpty())
+            .filter(row -> !row.names().isEmpty() && row.scope() != Scope.NO_EFFECT)
             .map(row ->
                 "| `%s` | %s | %s | %s |\n"
                     .formatted(
@@ -157,7 +178,9 @@ final class SettingsPage {
                         row.value(defaults),
                         row.key().isEmpty() ? "" : "`" + row.key() + "`",
                         effect(row.scope())))
-            .collect(joining());
+            .collect(joining())
+        + "\n"
+        + wrap(withoutEffect, "", "");
   }
 
   private static String effect(Scope scope) {
@@ -165,7 +188,7 @@ final class SettingsPage {
       case CLUSTER, LOG, PARAMETER -> "changes it on all nodes";
       case KEYSPACE -> "changes it for the connection's keyspace, on all nodes";
       case QUOTA -> "changes the quota of the connection's keyspace, on all nodes";
-      case NO_EFFECT -> "has no effect; the node logs that once";
+      case NO_EFFECT -> "has no effect";
       case KEPT -> "accepts only the present value";
       case IMMUTABLE -> "is refused";
     };
