@@ -167,7 +167,8 @@ final class SettingsPage {
     String withoutEffect =
         SettingTable.in(Scope.NO_EFFECT)
             .flatMap(row -> row.names().stream())
-            .collect(joining("`, `", "`CONFIG SET` accepts these, but they have no effect: `", "`."));
+            .collect(
+                joining("`, `", "`CONFIG SET` accepts these, but they have no effect: `", "`."));
     return "\n## Parameters of CONFIG GET and CONFIG SET\n\n| name | default | setting | `CONFIG SET` |\n|---|---|---|---|\n"
         + SettingTable.ROWS.stream()
             .filter(row -> !row.names().isEmpty() && row.scope() != Scope.NO_EFFECT)

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * docs/settings.md lists the settings for users. With {@code -Ddocs.rewrite=true} they are
- * written there instead.
+ * docs/settings.md lists the settings for users. With {@code -Ddocs.rewrite=true} they are written
+ * there instead.
  */
 class SettingsPageTest {
   private static final Path PAGE = Path.of("docs", "settings.md");
@@ -26,7 +26,8 @@ class SettingsPageTest {
   void pageListsAllSettingsForUsers() throws IOException {
     String page = Files.readString(PAGE);
     List<String> forUsers = SettingsPage.withoutDeveloperSettings(withIncludes());
-    String listed = page.substring(0, page.indexOf(GENERATED)) + GENERATED + SettingsPage.of(forUsers);
+    String listed =
+        page.substring(0, page.indexOf(GENERATED)) + GENERATED + SettingsPage.of(forUsers);
     if (Boolean.getBoolean("docs.rewrite")) {
       Files.writeString(PAGE, listed);
     } else {
