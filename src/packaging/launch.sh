@@ -4,6 +4,7 @@
 export MEMDI_COMMAND="$0" # memdi prints commands with this name
 
 # Java 27 renames one of the options, and no longer needs another. The file is for Java 25 and 26.
+# -XX:+IgnoreUnrecognizedVMOptions would also hide the user's mistakes.
 options="@$home/conf/jvm.options"
 later=
 if grep -Eqs '^JAVA_VERSION="(2[7-9]|[3-9][0-9])' "$java_home/release"; then

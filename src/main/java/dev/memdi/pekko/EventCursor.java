@@ -15,7 +15,10 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a range of one stream of the {@link EventLog}. */
+/**
+ * Reads a range of one stream of the {@link EventLog}. Erased offsets are kept in a sorted set, so
+ * that a reader can tell them from a trim.
+ */
 final class EventCursor extends StreamCursor {
   /**
    * Where entries may be missing. Anywhere else, that fails the stream, unless they were erased.

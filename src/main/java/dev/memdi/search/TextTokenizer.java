@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * letter, a digit or an underscore separates words, unless a backslash precedes it.
  *
  * <p>Chinese has no spaces. Each pair of adjacent ideographs is a word there, and so is a lone one.
- * All punctuation separates.
+ * All punctuation separates. Lucene's filter for such pairs needs Lucene's tokenizer, which splits
+ * other words differently from Redis.
  */
 public final class TextTokenizer {
   private static final String ENGLISH =

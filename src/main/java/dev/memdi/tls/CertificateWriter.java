@@ -22,7 +22,8 @@ import javax.security.auth.x500.X500Principal;
 
 /**
  * Makes key pairs and certificates (RFC 5280), signed with ECDSA. The JDK has a public class for
- * each part of a certificate, but none for the whole.
+ * each part of a certificate, but none for the whole. Its {@code keytool} would need a key store
+ * for each certificate, and conversions to PEM.
  */
 final class CertificateWriter {
   private static final byte[] ECDSA_WITH_SHA256 =

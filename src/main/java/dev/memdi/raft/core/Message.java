@@ -54,7 +54,8 @@ public sealed interface Message {
 
   /**
    * The entries up to {@code index} are committed once the receiver has stored them. It sends no
-   * answer.
+   * answer. An empty append in its place would be acknowledged twice, and rejected if it overtook a
+   * large entry.
    */
   record Offer(long term, long index) implements Message {}
 

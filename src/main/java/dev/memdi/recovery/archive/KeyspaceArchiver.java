@@ -183,6 +183,9 @@ public final class KeyspaceArchiver {
     sawClockAhead |= point.millis() > askedAt + MAX_SKEW_MILLIS;
     if (sawClockAhead && lastMillis > Math.max(point.millis(), askedAt) + MAX_SKEW_MILLIS) {
       // The clock is right again. A new chain may have earlier times: a search prefers the newest.
+      // The archiver must have seen the clock ahead itself. After a restart, it can't tell a point
+      // from the future from a machine that has booted in 1970, where retention would take the new
+      // chain for an old one and delete all chains before it.
       chain = null;
       lastMillis = 0;
     }
