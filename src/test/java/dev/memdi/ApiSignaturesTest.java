@@ -42,15 +42,6 @@ class ApiSignaturesTest {
           EngineException.class,
           CannotStartException.class);
 
-  /** The page of the settings names these classes of plugins. Programs do not use them. */
-  private static final List<String> ONLY_IN_SETTINGS =
-      List.of(
-          "dev.memdi.durable.journal.EmbeddedJournal",
-          "dev.memdi.durable.journal.Unforced",
-          "dev.memdi.durable.snapshot.SnapshotPlugin",
-          "dev.memdi.link.LoopExecutor",
-          "dev.memdi.node.shard.CoordinatorThreads");
-
   private static final Pattern CODE = Pattern.compile("(?s)```.*?```|`[^`]+`");
   private static final Pattern FULL_NAME =
       Pattern.compile("dev\\.memdi\\.([a-z]\\w*\\.)*[A-Z]\\w*");
@@ -126,8 +117,7 @@ class ApiSignaturesTest {
   @Test
   void manualNamesNoInternalType() {
     ApiSignatures api = api();
-    assertThat(named.stream().filter(type -> !api.has(type)).map(Class::getName))
-        .isSubsetOf(ONLY_IN_SETTINGS);
+    assertThat(named.stream().filter(type -> !api.has(type)).map(Class::getName)).isEmpty();
   }
 
   @Test
