@@ -16,7 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The handshake at the start of a connection, before it becomes a link.
+ * The handshake at the start of a connection, before it becomes a link. The client proves that it
+ * is a member with a token that the server has sent it through Pekko's remoting. The server
+ * generates a new token at each start, and accepts only a short message before that proof.
  *
  * <pre>
  *   client:  'M' 'L' '0' '1' | length (int) | {@link Hello}

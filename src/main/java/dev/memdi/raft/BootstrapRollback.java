@@ -51,7 +51,12 @@ final class BootstrapRollback {
     return !established;
   }
 
-  /** Whether the replica may report the shard to that node. */
+  /**
+   * Whether the replica may report the shard to that node. While a rollback is possible, only
+   * initial voters learn of the shard. Any other node would note it permanently, and could take
+   * part in no later bootstrap. No veto is lost: one initial voter that does not promise stops a
+   * bootstrap.
+   */
   boolean mayReport(Peer node) {
     return established || initialVoters.include(node.id());
   }
