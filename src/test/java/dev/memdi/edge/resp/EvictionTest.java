@@ -177,7 +177,7 @@ class EvictionTest {
     }
     send(client, 400, i -> "SET new%d %s".formatted(i, VALUE));
 
-    assertThat(keys()).isLessThan(1250);
+    Await.that("the keys fit", () -> keys() < 1250);
     assertThat(existing("hot", 100)).isGreaterThan(95);
   }
 
