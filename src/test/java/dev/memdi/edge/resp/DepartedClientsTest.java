@@ -13,6 +13,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -111,6 +112,24 @@ class DepartedClientsTest {
 
     private static String any(List<String> choices, Random random) {
       return choices.get(random.nextInt(choices.size()));
+    }
+  }
+
+  /** A crowd could otherwise leave minutes of work behind that has no effect. */
+  @Test
+  void searchesThatNobodyCanReadAreSkipped() {
+    String own = UUID.randomUUID() + ":";
+    try (RawRespClient observer = nodes.raw(0)) {
+      observer.call("FT.CREATE", own, "PREFIX", "1", own, "SCHEMA", "text", "TEXT");
+      RawRespClient client = nodes.raw(0);
+      client.write("FT.SEARCH @ *\r\nINCR @runs\r\n".replace("@", own).repeat(100));
+      client.leave(false);
+
+      Await.value("the writes", () -> observer.call("GET", own + "runs"), "100"::equals);
+      assertThat(observer.call("FT.DROPINDEX", own)).isEqualTo("+OK");
+      assertThat(observer.call("INFO", "commandstats"))
+          .containsPattern("cmdstat_ft.search:.*failed_calls=\\d\\d");
+      observer.call("DEL", own + "runs");
     }
   }
 
