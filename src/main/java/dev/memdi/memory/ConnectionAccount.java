@@ -198,16 +198,16 @@ public final class ConnectionAccount {
     boolean hasRead = socket.moved() > movedAtCheck;
     movedAtCheck = socket.moved();
     intake.checked(received == 0, hasRead, awaitsClient);
-    if (awaitsReader) {
-      intake.source.checkReader(hasRead);
+    if (awaitsReader && intake.source instanceof Intake.BacklogSource source) {
+      source.checkReader(hasRead);
     }
     all.unwatchIfIdle(this);
   }
 
   /** Its replies count as free at once, so that the next client is closed only if necessary. */
   void evict(@Nullable Use use, long bytes) {
-    if (use == Use.PIPELINES) {
-      socket.onLoop(intake.source::dropBacklog); // it tells its client, and then closes itself
+    if (use == Use.PIPELINES && intake.source instanceof Intake.BacklogSource source) {
+      socket.onLoop(source::dropBacklog); // it tells its client, and then closes itself
       return;
     }
     long own = unsent.bytes() + queued.bytes();

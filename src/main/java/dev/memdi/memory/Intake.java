@@ -2,7 +2,9 @@ package dev.memdi.memory;
 
 import dev.memdi.api.codec.MessageCopies;
 import dev.memdi.table.HeapUse;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Pays for the requests of one connection, in any protocol, and decides whether it may read more.
@@ -27,22 +29,23 @@ public final class Intake {
   /** The connection. Its methods run on its event loop. */
   public interface Source {
     /** It may read again. */
-    default void resume() {}
+    void resume();
 
     /** Whether its requests can't end before the client sends more. */
-    default boolean awaitsSender() {
-      return false;
-    }
+    boolean awaitsSender();
+  }
 
+  /** A connection that reads on while its client reads no replies. */
+  public interface BacklogSource extends Source {
     /** A check has found that its output waits for the client. */
-    default void checkReader(boolean hasRead) {}
+    void checkReader(boolean hasRead);
 
     /** Its backlog must go, since the client does not continue and the memory is full. */
-    default void dropBacklog() {}
+    void dropBacklog();
   }
 
   volatile long held;
-  volatile Source source = new Source() {};
+  volatile @Nullable Source source; // until the connection reads
 
   private final ConnectionAccount connection;
   private final Reservation reservation;
@@ -58,7 +61,7 @@ public final class Intake {
     this.connection = connection;
     this.reservation = node.reserve(Use.REQUESTS);
     this.backlog = node.reserve(Use.PIPELINES);
-    this.resume = () -> socket.onLoop(source::resume);
+    this.resume = () -> socket.onLoop(Objects.requireNonNull(source)::resume);
   }
 
   /**
@@ -204,7 +207,7 @@ public final class Intake {
   }
 
   boolean awaitsSender() {
-    return hasMemory() && source.awaitsSender() && !reservation.isWaiting();
+    return hasMemory() && Objects.requireNonNull(source).awaitsSender() && !reservation.isWaiting();
   }
 
   long takeReceived() {

@@ -234,7 +234,15 @@ class MemoryAccountTest {
     FakeSocket socket = new FakeSocket(account, () -> events.add("closed " + name));
     Intake intake =
         socket.account.intakeOf(
-            new Intake.Source() {
+            new Intake.BacklogSource() {
+              @Override
+              public boolean awaitsSender() {
+                return false;
+              }
+
+              @Override
+              public void checkReader(boolean hasRead) {}
+
               @Override
               public void resume() {
                 events.add("resumed " + name);

@@ -118,7 +118,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   /** What the {@link Intake} asks and tells. */
-  private final class Input implements Intake.Source {
+  private final class Input implements Intake.BacklogSource {
     @Override
     public void resume() {
       updateReading(opened(active));
