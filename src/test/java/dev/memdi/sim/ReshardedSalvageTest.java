@@ -57,10 +57,13 @@ class ReshardedSalvageTest {
   void salvageOfShardsThatStillLoadIsNoticed() {
     try (Disaster disaster = new Disaster(1, SCENARIO)) {
       disaster.run.reshard(3);
-      disaster.run.runTo(Phase.COPYING);
+      WithheldMessages loads = disaster.run.withhold(ReshardingMessage.Load.class);
+      disaster.run.await("the first load", loads::hasAny);
+      disaster.run.runMillis(500);
       disaster.cutPower();
       SimSalvage disks = disaster.disks(disaster.run.world.nodes());
 
+      disaster.assertExact(disks, SalvageRules.SOUND);
       assertThatThrownBy(() -> disaster.assertExact(disks, takingLaterShards(true)))
           .hasMessageContaining(LACKS);
     }
