@@ -6,11 +6,12 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.testing.Await;
 import java.time.Duration;
-import org.apache.pekko.actor.Address;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.remote.RemoteActorRefProvider;
 import org.apache.pekko.remote.artery.ArteryTransport;
 import org.apache.pekko.remote.artery.Association;
@@ -51,30 +52,46 @@ class LongSleepTest {
 
   @Test
   void nodeReachesItsPeerAfterMonths() {
-    TestProbe<String> receiver = peer.createTestProbe("receiver", String.class);
-    Address address = peer.system().address();
-    ActorRef<Object> remote =
-        new ActorLocator(sleeper.system())
-            .actorAt(
-                "127.0.0.1:" + address.getPort().orElseThrow(),
-                receiver.getRef().path().toStringWithoutAddress());
-    remote.tell("evening");
-    receiver.expectMessage(Duration.ofSeconds(30), "evening");
     var provider = ((ExtendedActorSystem) sleeper.system().classicSystem()).provider();
-    Association toPeer =
-        ((ArteryTransport) ((RemoteActorRefProvider) provider).transport()).association(address);
+    var transport = (ArteryTransport) ((RemoteActorRefProvider) provider).transport();
+    Association toPeer = transport.association(peer.system().address());
+    assertArrives("evening", toPeer);
 
     Await.that(
         "Pekko has noticed the pause",
         () -> {
-          long asleepSince = System.nanoTime() - Duration.ofDays(100).toNanos();
-          toPeer.associationState().lastUsedTimestamp().set(asleepSince);
+          setLastUse(toPeer, Duration.ofDays(-100));
           return toPeer.associationState().isQuarantined()
               || !toPeer.isOrdinaryMessageStreamActive();
         });
 
     assertThat(toPeer.associationState().isQuarantined()).isFalse();
-    remote.tell("morning");
-    receiver.expectMessage(Duration.ofSeconds(30), "morning");
+    assertArrives("morning", toPeer);
+  }
+
+  /** Keeps the stream in use, or this test's short limit could stop it with the message inside. */
+  private void assertArrives(String message, Association toPeer) {
+    Set<String> received = ConcurrentHashMap.newKeySet();
+    ActorRef<String> receiver =
+        peer.spawn(
+            Behaviors.receiveMessage(text -> {
+              received.add(text);
+              return Behaviors.same();
+            }));
+    String address = "127.0.0.1:" + peer.system().address().getPort().orElseThrow();
+    setLastUse(toPeer, Duration.ofHours(1));
+    new ActorLocator(sleeper.system())
+        .actorAt(address, receiver.path().toStringWithoutAddress())
+        .tell(message);
+    Await.that(
+        "the peer has the message",
+        () -> {
+          setLastUse(toPeer, Duration.ofHours(1));
+          return received.contains(message);
+        });
+  }
+
+  private static void setLastUse(Association toPeer, Duration fromNow) {
+    toPeer.associationState().lastUsedTimestamp().set(System.nanoTime() + fromNow.toNanos());
   }
 }
