@@ -1,19 +1,31 @@
 package dev.memdi.api;
 
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The nodes of the cluster as one node sees them at the moment, ordered by their IDs. Only a hint:
  * nodes see changes at different times, so no safety property may depend on it.
+ *
+ * @param sick the names of the nodes that are sick, and why
  */
 @Internal
-public record ClusterView(List<Node> nodes, Reach reach) {
+public record ClusterView(List<Node> nodes, Reach reach, SortedMap<String, Sickness> sick) {
   public static final ClusterView EMPTY = new ClusterView(List.of());
 
   public ClusterView {
     nodes = nodes.stream().sorted(Comparator.comparing(Node::id)).toList();
+    sick = Collections.unmodifiableSortedMap(new TreeMap<>(sick));
+  }
+
+  /** A view in which no node is sick. */
+  public ClusterView(List<Node> nodes, Reach reach) {
+    this(nodes, reach, Collections.emptySortedMap());
   }
 
   /** A view in which the links show no fault. */
@@ -56,7 +68,16 @@ public record ClusterView(List<Node> nodes, Reach reach) {
   public ClusterView holders() {
     return nodes.stream().allMatch(Node::holdsData)
         ? this
-        : new ClusterView(nodes.stream().filter(Node::holdsData).toList(), reach);
+        : new ClusterView(nodes.stream().filter(Node::holdsData).toList(), reach, sick);
+  }
+
+  /** This view with other verdicts on the health of its nodes. */
+  public ClusterView withSick(Map<String, Sickness> verdicts) {
+    return new ClusterView(nodes, reach, new TreeMap<>(verdicts));
+  }
+
+  public boolean isSick(String name) {
+    return sick.containsKey(name);
   }
 
   /** Whether that process is in this view, and never holds a replica. */

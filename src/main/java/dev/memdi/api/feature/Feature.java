@@ -37,7 +37,9 @@ public enum Feature {
   NOTIFICATION_POLLS(12),
 
   /** Commands and scripts may leave their keys untouched, and effects carry the uses of keys. */
-  KEY_USES(12);
+  KEY_USES(12),
+  /** Nodes tell each other their health, and a sick primary is replaced. */
+  NODE_HEALTH(12);
 
   private final int level;
 

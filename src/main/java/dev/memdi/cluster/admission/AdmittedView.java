@@ -63,7 +63,7 @@ final class AdmittedView {
     undecidedSince.keySet().retainAll(undecided);
     return isHeldBack(now)
         ? Optional.empty()
-        : Optional.of(new ClusterView(nodes, peers.view().reach()));
+        : Optional.of(new ClusterView(nodes, peers.view().reach(), peers.view().sick()));
   }
 
   boolean isHeldBack(Duration now) {
