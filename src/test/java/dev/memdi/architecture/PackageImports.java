@@ -125,6 +125,8 @@ record PackageImports(String name, List<String> mayImport) {
               "api"),
           row("leaderless.core", "api"),
           row("placement.core", "api"),
+          row("health.core", "api"),
+          row("health", "api", "cluster", "durable", "health.core"),
           row("resharding.core", "api", "placement.core"),
           row(
               "resharding",
@@ -256,6 +258,7 @@ record PackageImports(String name, List<String> mayImport) {
               "edge.resp", // scripts find commands in its table
               "leaderless",
               "leaderless.core",
+              "health",
               "link",
               "metrics",
               "statistics",
