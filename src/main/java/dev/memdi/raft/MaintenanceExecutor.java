@@ -66,7 +66,7 @@ final class MaintenanceExecutor {
     boolean isNews = !plan.isFor(changed.assignment());
     isNews |= plan.prefer(changed.preference(), clock.nanos());
     plan.viewChanged(changed.view(), changed.unwanted(), changed.assignment(), clock.nanos());
-    if (core().isLeader() && (isNews || plan.isUnsettled(core()))) {
+    if (core().isLeader() && (isNews || plan.isSick() || plan.isUnsettled(core()))) {
       driver.busy(); // there may be a change to make
     }
     plan.currentAddresses(core()).forEach(driver.addresses()::learn);

@@ -123,6 +123,7 @@ public final class Primary {
             Comparator.comparing((ClusterView.Node node) -> view.reaches(node.id()))
                 .thenComparing(node -> !view.reach().silent().contains(node.id()))
                 .thenComparing(node -> node.resp().isPresent())
+                .thenComparing(node -> !view.isSick(node.id().name()))
                 .thenComparing(node -> firstLeader.equals(Optional.of(node.id().name())))
                 .thenComparing(ClusterView.Node::id, Comparator.reverseOrder()));
   }

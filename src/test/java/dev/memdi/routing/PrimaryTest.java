@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Reach;
+import dev.memdi.api.Sickness;
 import dev.memdi.api.ViewNodes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -36,6 +38,14 @@ class PrimaryTest {
     Reach silent = new Reach(List.of(new NodeId("b", 1)), List.of());
     primary.viewChanged(new ClusterView(view("a", "b", "c").nodes(), silent));
     assertThat(changes).containsExactly("b>a");
+  }
+
+  @Test
+  void sickLeaderOfTheFirstShardDoesNotStandIn() {
+    primary.firstShardIsLedBy("a");
+    primary.viewChanged(view("a", "b", "c").withSick(Map.of("a", Sickness.HUNG_DISK)));
+
+    assertThat(primary.name()).hasValue("b");
   }
 
   @Test

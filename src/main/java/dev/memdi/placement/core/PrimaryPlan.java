@@ -153,7 +153,7 @@ public final class PrimaryPlan {
         candidates()
             .filter(node -> !node.id().name().equals(from))
             .filter(node -> wanted.map(node.id().name()::equals).orElse(true))
-            .filter(node -> shortcoming(node).isEmpty());
+            .filter(node -> isSound(node) && shortcoming(node).isEmpty());
     return best(others, "").map(node -> record(node, gathers, Reason.REQUEST));
   }
 
@@ -210,7 +210,16 @@ public final class PrimaryPlan {
     return candidates()
         .max(fitness())
         .filter(other -> fitness().compare(other, node) > 0)
-        .map(other -> other.resp().isEmpty() == node.resp().isEmpty() ? Reason.LINK : Reason.PORT);
+        .map(other -> {
+          if (other.resp().isEmpty() != node.resp().isEmpty()) {
+            return Reason.PORT;
+          }
+          return isSound(other) == isSound(node) ? Reason.LINK : Reason.SICK;
+        });
+  }
+
+  private boolean isSound(ClusterView.Node node) {
+    return !view.isSick(node.id().name());
   }
 
   /** Overload can make one node after the other look silent, and a change only adds load. */
@@ -238,6 +247,7 @@ public final class PrimaryPlan {
   private Comparator<ClusterView.Node> fitness() {
     List<String> avoided = avoided();
     return Comparator.comparing((ClusterView.Node node) -> node.resp().isPresent())
+        .thenComparing(this::isSound)
         .thenComparing(node -> !avoided.contains(node.id().name()));
   }
 

@@ -19,6 +19,7 @@ public record PrimaryRecord(String node, boolean gathers, Reason why, long age) 
     STOP("the last one stops, or has left the cluster"),
     DRAIN("the last one is drained or removed"),
     LINK("the last one does not reach all nodes"),
+    SICK("the last one is sick"),
     PORT("the last one accepts no Redis clients"),
     REQUEST("the last one has handed over on request");
 

@@ -91,7 +91,8 @@ record AssignedMembership(
     }
     List<ClusterView.Node> assignedNodes =
         view.nodes().stream().filter(node -> assigned.contains(node.id().name())).toList();
-    return MembershipPlan.successor(core, leader, now, new ClusterView(assignedNodes))
+    return MembershipPlan.successor(
+            core, leader, now, new ClusterView(assignedNodes).withSick(view.sick()))
         .map(Action.TransferLeadership::new);
   }
 

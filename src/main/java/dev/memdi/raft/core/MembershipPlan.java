@@ -34,8 +34,8 @@ public final class MembershipPlan {
    *       has left the cluster;
    *   <li>remove a member that an operator wants to remove;
    *   <li>promote a learner that has caught up and is not silent;
-   *   <li>add a new node as a learner, up to {@code replicas} members, and one of {@code draining}
-   *       only if there is no other;
+   *   <li>add a new node as a learner, up to {@code replicas} members, and one that is sick or of
+   *       {@code draining} only if there is no other;
    *   <li>remove bars that are no longer needed.
    * </ol>
    *
@@ -83,7 +83,10 @@ public final class MembershipPlan {
               .filter(node -> !configuration.isMember(node.id()))
               .filter(node -> !configuration.barred().contains(node.id()))
               .filter(node -> !unwanted.contains(node.id()))
-              .min(Comparator.comparing(node -> draining.contains(node.id().name())));
+              .min(
+                  Comparator.comparing(
+                          (ClusterView.Node node) -> draining.contains(node.id().name()))
+                      .thenComparing(node -> view.isSick(node.id().name())));
       if (added.isPresent()) {
         Peer peer = new Peer(added.get().id(), added.get().address());
         return change(new MembershipChange.AddLearner(peer));
@@ -197,14 +200,33 @@ public final class MembershipPlan {
     return progress.hasAnsweredWithin(core.parameters().leaseNanos(), now);
   }
 
+  /** Whether a node may be the target of a leadership transfer: it is reachable and not sick. */
+  public static boolean mayTakeOver(RaftCore core, ClusterView view, NodeId id) {
+    return view.reaches(id) && core.rules().mayTakeOver(view.isSick(id.name()));
+  }
+
   /**
-   * The best target for a leadership transfer: a reachable voter, preferably one that answers, and
-   * of these the one with the longest log.
+   * Whether a successor would be elected without a sick voter. If not, a transfer could leave the
+   * shard without a leader, and so without its reads.
+   */
+  public static boolean hasSoundMajority(RaftCore core, long now, ClusterView view) {
+    return core.role() instanceof Role.Leader leader
+        && core.configuration()
+            .majority(id -> {
+              Progress progress = leader.peers().get(id);
+              return !view.isSick(id.name()) && (progress == null || answers(core, progress, now));
+            });
+  }
+
+  /**
+   * The best target for a leadership transfer: a sound voter, preferably one that answers, and of
+   * these the one with the longest log.
    */
   public static Optional<NodeId> successor(
       RaftCore core, Role.Leader leader, long now, ClusterView view) {
     return leader.peers().entrySet().stream()
-        .filter(e -> core.log().configuration().isVoter(e.getKey()) && view.reaches(e.getKey()))
+        .filter(e ->
+            core.log().configuration().isVoter(e.getKey()) && mayTakeOver(core, view, e.getKey()))
         .max(
             Map.Entry.comparingByValue(
                 Comparator.comparing((Progress p) -> answers(core, p, now))
@@ -215,8 +237,8 @@ public final class MembershipPlan {
   /**
    * The voter that should lead shard {@code shard}: {@code lead} or, if that is none, each in turn
    * by name, so that leaders are spread evenly. Empty if that is this leader, or if the voter is
-   * unreachable, does not answer or has not caught up. Also empty if {@code lead} has no vote yet:
-   * another leader would restart its snapshot transfer.
+   * unreachable or sick, does not answer or has not caught up. Also empty if {@code lead} has no
+   * vote yet: another leader would restart its snapshot transfer.
    *
    * @param lead the name of a node; may be empty
    */
@@ -245,7 +267,7 @@ public final class MembershipPlan {
     NodeId preferred = named.orElseGet(() -> inTurn(voters, shard));
     Optional<Progress> progress = Optional.ofNullable(leader.peers().get(preferred));
     return !preferred.equals(core.self())
-            && view.reaches(preferred)
+            && mayTakeOver(core, view, preferred)
             && isCaughtUp(core, leader, preferred)
             && progress.filter(p -> answers(core, p, now)).isPresent()
         ? Optional.of(preferred)

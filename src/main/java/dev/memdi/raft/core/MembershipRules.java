@@ -26,6 +26,11 @@ public interface MembershipRules {
     return !followsAssignment;
   }
 
+  /** No leader hands over to a sick node, which might not even record its new term. */
+  default boolean mayTakeOver(boolean isSick) {
+    return !isSick;
+  }
+
   /** A leader that can't reach a live node gives way to a voter that can. */
   default boolean avoidsBrokenLinks() {
     return true;

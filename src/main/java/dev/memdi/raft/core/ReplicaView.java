@@ -62,7 +62,8 @@ public record ReplicaView(ClusterView view, SortedSet<NodeId> unwanted, List<Pee
         }
       }
     }
-    return new ReplicaView(new ClusterView(nodes), unwantedReplicas, forgotten);
+    return new ReplicaView(
+        new ClusterView(nodes).withSick(processes.sick()), unwantedReplicas, forgotten);
   }
 
   /** The identity of the node's replica if that was removed, and there is no later one. */

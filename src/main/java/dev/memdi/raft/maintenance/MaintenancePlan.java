@@ -40,6 +40,7 @@ public final class MaintenancePlan {
   private final Supplier<ClusterSettings> settings;
   private final Durability durability;
   private final int shard;
+  private final NodeId self;
   private final Predicate<NodeId> lacksIndex;
   private final DeadSessions deadSessions;
   private ClusterView view = ClusterView.EMPTY;
@@ -55,6 +56,7 @@ public final class MaintenancePlan {
   private long unevenTerm = RaftCore.NEVER;
   private LeaderPreference preference = LeaderPreference.SPREAD;
   private long preferredAt = RaftCore.NEVER; // unless a transfer has followed that change
+  private long leftSickIn = RaftCore.NEVER; // the last term in which that needed no pause
   private final RebalancePause pause = new RebalancePause();
   private final RemovalCheck removals = new RemovalCheck();
 
@@ -68,6 +70,7 @@ public final class MaintenancePlan {
     this.settings = settings;
     this.durability = durability;
     this.shard = shard;
+    this.self = self;
     this.deadSessions = new DeadSessions(self);
   }
 
@@ -139,6 +142,10 @@ public final class MaintenancePlan {
     return sure ? replicas(core).forgotten() : List.of();
   }
 
+  public boolean isSick() {
+    return view.isSick(self.name());
+  }
+
   /** From here on, this replica does not want leadership. */
   public void stepAside() {
     steppingAside = true;
@@ -194,19 +201,45 @@ public final class MaintenancePlan {
     return MembershipPlan.isUnwanted(cluster.view(), cluster.unwanted(), member.id());
   }
 
-  /** Ends a transfer of leadership whose target has left, or is leaving and accepts none. */
+  /** Ends a transfer of leadership whose target has left, is leaving or has fallen sick. */
   public Optional<Input> giveUp(RaftCore core) {
     return core.role() instanceof Role.Leader leader
         ? leader
             .transfer()
-            .filter(transfer -> !replicas(core).view().reaches(transfer.target()))
+            .filter(transfer ->
+                !MembershipPlan.mayTakeOver(core, replicas(core).view(), transfer.target()))
             .map(transfer -> new Input.GiveUpTransfer())
         : Optional.empty();
   }
 
   /** A transfer of leadership, if another node should lead. */
   public Optional<Input> transfer(RaftCore core, long now) {
-    return steppingAside ? transferLeadership(core, now) : rebalance(core, now);
+    if (steppingAside) {
+      return transferLeadership(core, now);
+    }
+    return isSick() ? leaveSickNode(core, now) : rebalance(core, now);
+  }
+
+  /**
+   * Hands over at once, whatever an operator chose. Only a repeated attempt waits, since each one
+   * pauses the writes.
+   */
+  private Optional<Input> leaveSickNode(RaftCore core, long now) {
+    ClusterView cluster = replicas(core).view();
+    if (!(core.role() instanceof Role.Leader leader)
+        || !MembershipPlan.hasSoundMajority(core, now, cluster)) {
+      return Optional.empty();
+    }
+    Optional<NodeId> target =
+        preferredLeader(core, now)
+            .or(() -> MembershipPlan.successor(core, leader, now, cluster).filter(core::keepsUp))
+            .map(successor -> withIndexes(core, now, successor));
+    if (target.isPresent() && leftSickIn != core.term()) {
+      leftSickIn = core.term();
+      unevenSince = RaftCore.NEVER;
+      return target.map(Input.Transfer::new);
+    }
+    return target.flatMap(successor -> afterPause(core, successor, now));
   }
 
   /**
@@ -226,15 +259,21 @@ public final class MaintenancePlan {
       preferredAt = RaftCore.NEVER;
       unevenSince = RaftCore.NEVER;
       return Optional.of(new Input.Transfer(preferred.get()));
-    } else if (unevenSince == RaftCore.NEVER || unevenTerm != core.term()) {
+    } else {
+      return afterPause(core, preferred.get(), now);
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Input> afterPause(RaftCore core, NodeId target, long now) {
+    if (unevenSince == RaftCore.NEVER || unevenTerm != core.term()) {
       unevenSince = now;
       unevenTerm = core.term();
-    } else if (Duration.ofNanos(now - unevenSince)
-            .compareTo(pause.of(settings.get().rebalanceAfter(), preferred.get(), now))
-        > 0) {
+    } else if (now - unevenSince
+        > pause.of(settings.get().rebalanceAfter(), target, now).toNanos()) {
       unevenSince = RaftCore.NEVER;
-      pause.transferred(preferred.get(), now);
-      return Optional.of(new Input.Transfer(preferred.get()));
+      pause.transferred(target, now);
+      return Optional.of(new Input.Transfer(target));
     }
     return Optional.empty();
   }
@@ -245,7 +284,7 @@ public final class MaintenancePlan {
    */
   private Optional<NodeId> preferredLeader(RaftCore core, long now) {
     List<String> names = new ArrayList<>();
-    if (isAvoided(core, core.self())) {
+    if (isSick() || isAvoided(core, core.self())) {
       core.log().configuration().voters().forEach(voter -> names.add(voter.id().name()));
       Collections.rotate(names, shard); // so that not all shards choose the same one
     }
@@ -291,7 +330,7 @@ public final class MaintenancePlan {
     return voters.stream()
         .map(Member::id)
         .filter(id ->
-            replicas.view().reaches(id)
+            MembershipPlan.mayTakeOver(core, replicas.view(), id)
                 && !replicas.unwanted().contains(id)
                 && !isAvoided(core, id))
         .map(NodeId::name)
@@ -322,7 +361,7 @@ public final class MaintenancePlan {
    * rare heartbeats would be too old to show that the other node lives.
    */
   public boolean isUneven() {
-    return unevenSince != RaftCore.NEVER;
+    return unevenSince != RaftCore.NEVER || isSick();
   }
 
   /**
@@ -350,7 +389,8 @@ public final class MaintenancePlan {
       chosenFor = core.role() instanceof Role.Follower ? core.term() + 1 : core.term();
       return Optional.empty();
     }
-    return leads ? Optional.of(new Input.Transfer(chosen)) : Optional.empty();
+    boolean mayLead = core.rules().mayTakeOver(view.isSick(target.name()));
+    return leads && mayLead ? Optional.of(new Input.Transfer(chosen)) : Optional.empty();
   }
 
   /**

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Reach;
+import dev.memdi.api.Sickness;
 import dev.memdi.placement.core.PrimaryRecord.Reason;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -108,6 +111,35 @@ class PrimaryPlanTest {
     assertThat(decides()).isEqualTo("b STOP");
     plan.drainingChanged(new TreeSet<>(List.of("b")));
     assertThat(decides()).isEqualTo("c DRAIN");
+  }
+
+  private void areSick(String... names) {
+    Map<String, Sickness> sick = new TreeMap<>();
+    List.of(names).forEach(name -> sick.put(name, Sickness.STARVED));
+    plan.viewChanged(new ClusterView(nodes).withSick(sick));
+    plan.advanceTo(now);
+  }
+
+  @Test
+  void sickPrimaryIsReplacedOnlyByASoundNodeAndDoesNotReturn() {
+    areSick("a", "b", "c");
+    assertThat(decides()).isEqualTo("a FIRST");
+    assertThat(plan.handOver(true, "a", Optional.empty())).isEmpty();
+
+    areSick("a", "b");
+    assertThat(decides()).isEqualTo("c SICK");
+    assertThat(plan.handOver(true, "c", Optional.of("b"))).isEmpty();
+
+    areSick();
+    assertThat(decides()).isEqualTo("c SICK");
+  }
+
+  @Test
+  void sickNodeSucceedsNoPrimaryWhileASoundOneCan() {
+    areSick("b");
+    assertThat(plan.handOver(true, "a", Optional.empty()).map(PrimaryRecord::node)).hasValue("c");
+    plan.crashed(A);
+    assertThat(decides()).isEqualTo("c CRASH");
   }
 
   @Test
