@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("ci")
 @Tag("long")
 class SmokeIT {
+  private static final Pattern ALARM = Pattern.compile(" WARN | ERROR |salvage|shard 1048576");
+
   @RegisterExtension
   static final RealCluster CLUSTER = RealCluster.direct(2).noticingSilence().on(new PlainDisks());
 
@@ -46,10 +49,10 @@ class SmokeIT {
   private static void assertStartedCalmly(List<Node> nodes) throws IOException {
     for (Node node : nodes) {
       awaitLine(node, "is ready after");
+      assertThat(node.said().lines().filter(ALARM.asPredicate())).isEmpty();
       assertThat(node.said())
           .containsOnlyOnce("is starting: ")
-          .contains("HTTP " + node.url("/").getAuthority(), "data in ", "the catalog: ")
-          .doesNotContain(" WARN ", " ERROR ", "salvage", "shard 1048576");
+          .contains("HTTP " + node.url("/").getAuthority(), "data in ", "the catalog: ");
     }
   }
 
