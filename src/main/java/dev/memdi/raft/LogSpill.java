@@ -1,5 +1,6 @@
 package dev.memdi.raft;
 
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.WriteBounds;
@@ -107,6 +108,7 @@ final class LogSpill implements EntryRetention {
   private final BiConsumer<NodeId, Message> sender;
   private final Set<NodeId> stuck = new HashSet<>(); // writes do not wait at each attempt
   private @Nullable Spill spill;
+  private ClusterView view = ClusterView.EMPTY;
   private long writingTo; // 0 while the worker writes nothing
   private long room = Long.MAX_VALUE;
   private long needsAfter = Long.MAX_VALUE;
@@ -130,6 +132,11 @@ final class LogSpill implements EntryRetention {
     this.worker = worker;
     this.replicator = replicator;
     this.sender = sender;
+  }
+
+  @Override
+  public void viewChanged(ClusterView changed) {
+    view = changed;
   }
 
   @Override
@@ -332,7 +339,7 @@ final class LogSpill implements EntryRetention {
     receiver.chunks += chunks;
     receiver.match = member.match();
     receiver.credit = Math.min(receiver.credit + acknowledged / 2, SLACKS * slack()) - appended;
-    if (!stuck.contains(id)) {
+    if (!stuck.contains(id) && !view.isSick(id.name())) {
       room = Math.min(room, receiver.credit);
     } else {
       receiver.credit = Math.max(0, receiver.credit); // debt would slow down writes later

@@ -1,5 +1,6 @@
 package dev.memdi.raft.maintenance;
 
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
@@ -14,6 +15,12 @@ public interface EntryRetention {
 
   /** Each write waits for at most an election timeout divided by this. */
   int HOLDS_PER_TIMEOUT = 4;
+
+  /** While writes outrun a member, that wait grows to two election timeouts at most. */
+  int MAX_DOUBLINGS = 3;
+
+  /** No write waits for a member that is sick in this view. */
+  void viewChanged(ClusterView view);
 
   /**
    * Call it after each step. Returns false if the leader must give up its snapshot.

@@ -1,10 +1,12 @@
 package dev.memdi.raft.maintenance;
 
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Progress;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
+import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.environment.CacheBudget;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * The retention of a leader whose table is in the heap, where the entries after a snapshot stay
  * too. Three quarters of the budget open with the chunks of a snapshot, and the rest while the
  * member stores it. Then the member must catch up, so writes get half of what it acknowledges. A
- * member that makes no progress blocks no writes, and loses its entries instead.
+ * member that makes no progress blocks no writes, and loses its entries instead. Other voters keep
+ * their entries within a {@link LagLimit}.
  *
  * <p>Snapshots take turns once one blocks writes. If n of them were sent at once, each would have
  * an nth of the budget for n times as long.
@@ -25,9 +28,6 @@ import org.jspecify.annotations.Nullable;
 public final class LogRetention implements EntryRetention {
   /** A member that lacks less after its snapshot gets that at once. */
   private static final long MIN_BYTES = 64 << 10;
-
-  /** The hold grows to two election timeouts at most. */
-  private static final int MAX_DOUBLINGS = 3;
 
   /** Well below the time after which the balancer cancels a move without progress. */
   private static final long MAX_WAIT_NANOS = TimeUnit.MINUTES.toNanos(5);
@@ -51,6 +51,7 @@ public final class LogRetention implements EntryRetention {
   private final CacheBudget caches;
   private final Set<NodeId> installing = new HashSet<>();
   private final Map<NodeId, Allowance> catchingUp = new HashMap<>();
+  private final LagLimit voters = new LagLimit();
   private final Allowance transfer = new Allowance();
   private Role.SnapshotState.@Nullable Ready snapshot;
   private long begunAt;
@@ -70,14 +71,20 @@ public final class LogRetention implements EntryRetention {
   }
 
   @Override
+  public void viewChanged(ClusterView view) {
+    voters.viewChanged(view);
+  }
+
+  @Override
   public long room() {
-    return room;
+    return Math.min(room, voters.room());
   }
 
   /** It doubles with each snapshot that the writes outrun, so that one arrives in the end. */
   @Override
   public long longestHold(RaftCore core) {
-    return (core.parameters().quorumNanos() / HOLDS_PER_TIMEOUT) << overruns;
+    return (core.parameters().quorumNanos() / HOLDS_PER_TIMEOUT)
+        << Math.max(overruns, voters.doublings());
   }
 
   /** Another shard has the turn. */
@@ -106,6 +113,10 @@ public final class LogRetention implements EntryRetention {
       leader.peers().forEach((id, member) -> review(core, id, member, now, heartbeat));
       keeps = reviewSnapshot(core, leader, now);
     }
+    voters.begin(core);
+    if (core.role() instanceof Role.Leader leader) {
+      leader.peers().forEach((id, member) -> reviewVoter(core, id, member, now));
+    }
     if (snapshot == null || transfer.stuck) {
       caches.endTurn(shard);
     }
@@ -126,6 +137,23 @@ public final class LogRetention implements EntryRetention {
 
   @Override
   public void received(Input.Received received) {}
+
+  private void reviewVoter(RaftCore core, NodeId id, Progress member, long now) {
+    Log log = core.log();
+    long match = member.match();
+    if (match == log.lastIndex()
+        || match < log.baseIndex()
+        || catchingUp.containsKey(id)
+        || !core.configuration().isVoter(id)) {
+      return;
+    }
+    long limit = Math.max(caches.share().log().memoryLogBytes(), (long) quarter());
+    if (voters.review(core, new LagLimit.Member(id, member, match, 0), log::bytesAfter, limit, now)
+        && match < log.middle(core.commit()) // a compaction drops no more
+        && log.bytesAfter(match + 1) - log.bytesAfter(core.commit()) <= 2 * limit) {
+      needsAfter = Math.min(needsAfter, match);
+    }
+  }
 
   private boolean reviewSnapshot(RaftCore core, Role.Leader leader, long now) {
     if (!(leader.snapshot() instanceof Role.SnapshotState.Ready ready)) {
@@ -152,6 +180,10 @@ public final class LogRetention implements EntryRetention {
         lastChunkAt = now;
       }
     }
+    transfer.stuck |=
+        leader.peers().entrySet().stream()
+            .filter(peer -> peer.getValue().mode() instanceof Progress.Mode.Installing)
+            .allMatch(peer -> voters.isSick(peer.getKey()));
     // the last chunk is acknowledged when all is on disk, which may take as long as the sending
     long storing = Math.max(core.parameters().storingNanos(), lastChunkAt - begunAt);
     if (transfer.position >= ready.chunks() - 1 && now - lastChunkAt < storing && !transfer.stuck) {
@@ -200,7 +232,8 @@ public final class LogRetention implements EntryRetention {
       long acknowledged = core.log().bytesAfter(allowance.position) - lacks;
       allowance.progressed(member.match(), -acknowledged / 2.0, now);
     }
-    if (allowance != null && now - member.heardAt() >= core.parameters().quorumNanos()) {
+    if (allowance != null
+        && (now - member.heardAt() >= core.parameters().quorumNanos() || voters.isSick(id))) {
       allowance.stuck = true;
     }
     if (allowance != null && keeps(core, allowance, lacks, now)) {

@@ -3,11 +3,14 @@ package dev.memdi.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Sickness;
 import dev.memdi.config.Settings;
 import dev.memdi.memory.Accounts;
 import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.environment.CacheBudget;
 import dev.memdi.raft.maintenance.LogRetention;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A leader in memory sends b a snapshot. Its log has 1 MiB of its own, and a budget of 2 MiB. */
@@ -51,6 +54,16 @@ class LogRetentionTest {
   private void has(int chunks) {
     leader.hear("b", new Message.SnapshotProgress(1, base.index(), chunks, leader.now));
     assertThat(review()).isTrue();
+  }
+
+  @Test
+  void noWriteWaitsForTheSnapshotOfASickMember() {
+    write(1024);
+    retention.viewChanged(ClusterView.EMPTY.withSick(Map.of("b", Sickness.SLOW_DISK)));
+
+    has(1);
+
+    assertThat(retention.room()).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test

@@ -1,0 +1,123 @@
+package dev.memdi.raft.maintenance;
+
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.Progress;
+import dev.memdi.raft.core.RaftCore;
+import dev.memdi.raft.core.Role;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongUnaryOperator;
+
+/**
+ * Slows a leader's writes to the pace of a member that lags by a limit. While the member lags by
+ * more, as after a restart, writes get half of what it acknowledges. No write waits for a member
+ * that is sick or silent, or makes no progress.
+ */
+public final class LagLimit {
+  private static final class Lag {
+    long allowed; // bytes
+    long position;
+    long match;
+    long chunks;
+    long progressAt;
+    long roomAt; // or its progress, if that is later
+    boolean stuck;
+  }
+
+  private final Map<NodeId, Lag> lags = new HashMap<>();
+  private ClusterView view = ClusterView.EMPTY;
+  private long room = Long.MAX_VALUE;
+  private int doublings;
+
+  public void viewChanged(ClusterView changed) {
+    view = changed;
+  }
+
+  public boolean isSick(NodeId member) {
+    return view.isSick(member.name());
+  }
+
+  /** See {@link EntryRetention#room}. */
+  public long room() {
+    return room;
+  }
+
+  /** How often the longest hold doubles, because writes that waited too long outrun a voter. */
+  public int doublings() {
+    return doublings;
+  }
+
+  /** Call it before the members are reviewed. */
+  public void begin(RaftCore core) {
+    room = Long.MAX_VALUE;
+    doublings = 0;
+    if (!lags.isEmpty()) {
+      lags.keySet()
+          .removeIf(id -> !(core.role() instanceof Role.Leader it && it.peers().containsKey(id)));
+    }
+  }
+
+  /**
+   * A member and what it lacks.
+   *
+   * @param position it needs the entries after this index, now or after its snapshot
+   * @param chunkBytes the size of a snapshot's chunk
+   */
+  public record Member(NodeId id, Progress progress, long position, long chunkBytes) {}
+
+  /**
+   * Returns whether writes would wait for that member.
+   *
+   * @param bytesAfter the size of the log after an index
+   */
+  public boolean review(
+      RaftCore core, Member member, LongUnaryOperator bytesAfter, long limit, long now) {
+    Progress progress = member.progress();
+    long timeout = core.parameters().quorumNanos();
+    boolean isSound = now - progress.heardAt() < timeout && !isSick(member.id());
+    // without its next entry, or each huge one would delay the writes after it
+    long lacks = bytesAfter.applyAsLong(member.position() + 1);
+    boolean installs = progress.mode() instanceof Progress.Mode.Installing;
+    boolean votes = !installs && core.configuration().isVoter(member.id());
+    if (lacks <= limit / 2 && !installs && (votes || !lags.containsKey(member.id()))) {
+      lags.remove(member.id());
+      return isSound;
+    }
+    Lag lag = lags.get(member.id());
+    if (lag == null) {
+      lag = new Lag();
+      lag.allowed = Math.max(limit, lacks + limit / 2);
+      lag.position = member.position();
+      lag.match = progress.match();
+      lag.progressAt = lag.roomAt = now;
+      lags.put(member.id(), lag);
+    }
+    long chunks = progress.mode() instanceof Progress.Mode.Installing it ? it.acknowledged() : 0;
+    if (chunks > lag.chunks || progress.match() > lag.match) {
+      long gained = Math.max(0, chunks - lag.chunks) * member.chunkBytes();
+      long acknowledged = Math.max(0, bytesAfter.applyAsLong(lag.position + 1) - lacks);
+      // a learner is promoted only when it has caught up
+      long least = votes ? limit : core.parameters().batchBytes();
+      lag.allowed = Math.max(least, lag.allowed + (gained - acknowledged) / 2);
+      lag.progressAt = lag.roomAt = now;
+      lag.stuck = false;
+    }
+    lag.position = member.position();
+    lag.match = progress.match();
+    lag.chunks = chunks;
+    lag.allowed = Math.min(lag.allowed, lacks + limit);
+    lag.roomAt = lacks < lag.allowed ? now : lag.roomAt;
+    lag.stuck |= now - lag.roomAt > EntryRetention.PATIENCE * timeout;
+    if (!isSound || lag.stuck) {
+      lag.allowed = Math.max(lag.allowed, lacks + limit / 2); // debt would stop writes later
+      return false;
+    }
+    room = Math.min(room, lag.allowed - lacks);
+    if (votes && now - lag.progressAt < timeout) {
+      long quarters = 4 * (lacks - lag.allowed) / limit;
+      doublings = Math.clamp(quarters, doublings, EntryRetention.MAX_DOUBLINGS);
+    }
+    return true;
+  }
+}

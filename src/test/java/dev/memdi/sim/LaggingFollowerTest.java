@@ -1,0 +1,149 @@
+package dev.memdi.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import dev.memdi.api.Ack;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Request;
+import dev.memdi.raft.core.Effect;
+import dev.memdi.raft.core.Input;
+import dev.memdi.raft.core.RaftCore;
+import dev.memdi.raft.core.StepResult;
+import dev.memdi.sim.engine.LinkProfile;
+import dev.memdi.sim.engine.RunTrace;
+import dev.memdi.sim.engine.SimNode;
+import dev.memdi.sim.engine.World;
+import dev.memdi.sim.invariant.Invariant;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Clients overwrite a few keys. A log has 128 KiB in memory, and 256 KiB on disk. */
+class LaggingFollowerTest {
+  private static final int KIB = 1 << 10;
+  private static final int VALUE = 4 * KIB;
+  private static final String SETTINGS =
+      """
+      memdi.limits.memory = 1MiB
+      memdi.cluster.rebalance-after = 1h
+      memdi.raft {
+        batch-bytes = 16KiB, window-bytes = 32KiB
+        snapshot { log-entries = 200000, log-bytes = 256KiB, chunk-bytes = 32KiB }
+      }
+      """;
+
+  private final World world = new World(1, RunTrace.ofHash());
+  private final List<Outcome> errors = new ArrayList<>();
+  private final Map<String, Long> commits = new HashMap<>(); // by node
+  private Cluster cluster;
+  private SimNode leader;
+  private SimNode follower;
+  private int left;
+  private int unanswered;
+  private int snapshots;
+  private long largestLog;
+  private long slowestWrite;
+
+  @AfterEach
+  void stop() {
+    world.close();
+  }
+
+  @Test
+  void leaderSlowsItsWritesForASlowVoterInMemory() {
+    start(Scenario.threeNodes());
+    slowFollower();
+
+    write(1024 * KIB);
+
+    assertCatchesUpWithoutSnapshot();
+  }
+
+  private void start(Scenario three) {
+    Scenario scenario = three.ofOneShard();
+    Watchers watchers = new Watchers(world, new Coverage(), scenario.bug().lossRules());
+    cluster = new Cluster(world, scenario, watchers, false, ConfigFactory.parseString(SETTINGS));
+    cluster.checkAlso(new Meter());
+    cluster.remind();
+    await(() -> cluster.isWhole(3));
+    world.run(Duration.ofSeconds(1));
+    leader = cluster.leaderOf(0).orElseThrow();
+    follower = world.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
+  }
+
+  /** It gets a window in 100 ms. */
+  private void slowFollower() {
+    Duration delay = Duration.ofMillis(100);
+    world.network().profile(follower, leader, LinkProfile.PERFECT.withDelay(delay, delay));
+  }
+
+  private void assertCatchesUpWithoutSnapshot() {
+    awaitFollower();
+    assertThat(snapshots).as("snapshots").isZero();
+    assertThat(errors).isEmpty();
+    assertThat(largestLog).as("log in memory").isLessThan(320 * KIB);
+    assertThat(Duration.ofNanos(slowestWrite)).isLessThan(Duration.ofSeconds(1));
+  }
+
+  private void awaitFollower() {
+    long committed = commits.get(leader.name());
+    await(() -> commits.get(follower.name()) >= committed);
+  }
+
+  private void write(int bytes) {
+    left = bytes / VALUE;
+    for (int i = 0; i < 4; i++) {
+      writeNext();
+    }
+    await(() -> unanswered == 0);
+  }
+
+  private void writeNext() {
+    if (left-- <= 0) {
+      return;
+    }
+    unanswered++;
+    long begun = world.nanos();
+    var set = Operation.Set.of(Key.utf8("k" + left % 8), Bytes.utf8("v".repeat(VALUE)));
+    var request = new Request(set, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5));
+    cluster
+        .life(leader)
+        .orElseThrow()
+        .router(set.key())
+        .submit(
+            request,
+            outcome -> {
+              slowestWrite = Math.max(slowestWrite, world.nanos() - begun);
+              if (!(outcome instanceof Outcome.Done)) {
+                errors.add(outcome);
+              }
+              writeNext();
+              unanswered--;
+            });
+  }
+
+  private void await(BooleanSupplier condition) {
+    assertThat(world.runUntil(condition, Duration.ofMinutes(1))).as(cluster::describe).isTrue();
+  }
+
+  private final class Meter implements Invariant {
+    @Override
+    public void stepped(int shard, RaftCore before, Input input, StepResult step, Replicas all) {
+      commits.put(before.self().name(), step.next().commit());
+      if (step.next().isLeader()) {
+        largestLog = Math.max(largestLog, step.next().log().bytes());
+      }
+      snapshots += (int) step.now().stream().filter(Effect.TakeSnapshot.class::isInstance).count();
+    }
+  }
+}
