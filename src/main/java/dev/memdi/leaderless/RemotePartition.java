@@ -140,7 +140,9 @@ public final class RemotePartition {
             .filter(each -> each.getValue().complete())
             .map(Map.Entry::getKey)
             .toList();
-    List<String> candidates = new ArrayList<>(complete.isEmpty() ? statuses.keySet() : complete);
+    List<String> candidates =
+        new ArrayList<>(
+            nodes.preferSound(complete.isEmpty() ? List.copyOf(statuses.keySet()) : complete));
     Collections.rotate(candidates, -parts.plan().partition());
     requests.sendTo(nodes.best(candidates));
     isSettled = asked.isEmpty() && complete.size() == nodes.others().size();

@@ -15,6 +15,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Seats;
+import dev.memdi.api.Sickness;
 import dev.memdi.api.Status;
 import dev.memdi.catalog.entry.CatalogFile;
 import dev.memdi.catalog.entry.ClusterCatalog;
@@ -129,6 +130,7 @@ final class Cluster {
   private final TreeSet<NodeId> stoppedGracefully = new TreeSet<>();
   private final TreeMap<NodeId, Boolean> members = new TreeMap<>(); // and whether each is reachable
   private final TreeSet<NodeId> unwanted = new TreeSet<>();
+  private final Map<String, Map<String, Sickness>> claimed = new TreeMap<>(); // by observer
   private final List<Consumer<Life>> deathListeners = new ArrayList<>();
   private Map<Integer, Seats> assignments = new TreeMap<>();
   private final Map<String, ClusterCatalog> comparedCatalogs = new HashMap<>();
@@ -440,10 +442,18 @@ final class Cluster {
   }
 
   private void show(Life life, ClusterView members) {
-    ClusterView view = new ClusterView(members.nodes(), links.reachOf(life.id()));
+    ClusterView view =
+        new ClusterView(members.nodes(), links.reachOf(life.id()))
+            .withSick(claimed.getOrDefault(life.machine().name(), Map.of()));
     if (directories.filter(all -> all.show(life.machine(), view)).isEmpty()) {
       life.guardian().tell(new NodeGuardian.ViewChanged(view));
     }
+  }
+
+  /** From now on that node has these verdicts on the health of all, whatever is true. */
+  void claimSick(SimNode observer, Map<String, Sickness> verdicts) {
+    claimed.put(observer.name(), verdicts);
+    life(observer).ifPresent(life -> observer.schedule(Duration.ZERO, () -> show(life, view())));
   }
 
   /** Unlike the membership, a node's own links report without a further delay. */

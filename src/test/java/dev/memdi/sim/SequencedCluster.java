@@ -11,6 +11,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Siblings;
+import dev.memdi.api.Sickness;
 import dev.memdi.api.ViewNodes;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.cluster.transport.ActorLocator;
@@ -173,6 +174,11 @@ final class SequencedCluster implements AutoCloseable {
   }
 
   private void spread() {
+    spread(Map.of());
+  }
+
+  /** Sends all nodes a view with these verdicts. */
+  void spread(Map<String, Sickness> sick) {
     ClusterView view =
         new ClusterView(
             world.nodes().stream()
@@ -187,7 +193,8 @@ final class SequencedCluster implements AutoCloseable {
                 .toList());
     running
         .values()
-        .forEach(incarnation -> incarnation.partition().tell(new Partition.ViewChanged(view)));
+        .forEach(incarnation ->
+            incarnation.partition().tell(new Partition.ViewChanged(view.withSick(sick))));
   }
 
   /** Runs clients while nodes stop and are cut off, one after the other. */

@@ -2,15 +2,21 @@ package dev.memdi.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Expiry;
+import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Sickness;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.linearizability.Linearizability;
 import dev.memdi.linearizability.Verdict;
 import dev.memdi.sim.engine.SimNode;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +86,21 @@ class SequencerSimulationTest {
       Verdict verdict = Linearizability.check(cluster.run());
       assertThat(cluster.done()).isGreaterThan(30);
       return verdict;
+    }
+  }
+
+  /** The first node would coordinate them for this partition. */
+  @Test
+  void conditionalWritesGoAroundAStarvedNode() {
+    try (SequencedCluster cluster = new SequencedCluster(1, LeaderlessRules.SOUND)) {
+      List<SimNode> nodes = cluster.world().nodes();
+      cluster.world().run(Duration.ofSeconds(2));
+      cluster.spread(Map.of(nodes.getFirst().name(), Sickness.STARVED));
+      nodes.getFirst().pause();
+
+      Operation lock =
+          new Operation.Set(Key.utf8("a"), Bytes.EMPTY, Expiry.NEVER, new Condition.Absent());
+      assertThat(cluster.ask(nodes.getLast(), lock, Ack.QUORUM)).isInstanceOf(Outcome.Done.class);
     }
   }
 }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -101,6 +102,7 @@ public final class DigestReads {
   private final Map<String, Long> lateAt = new HashMap<>();
   private final Map<String, Batch> gathered = new TreeMap<>();
   private final Map<Long, Sent> sent = new TreeMap<>();
+  private Set<String> sick = Set.of();
   private long unreservedBytes;
   private long last;
   private boolean dropped;
@@ -136,6 +138,7 @@ public final class DigestReads {
       case Flush _ -> flush();
       case Review _ -> review();
       case ViewChanged(ClusterView view) -> {
+        sick = view.sick().keySet();
         addresses.clear();
         view.nodes().forEach(node -> addresses.put(node.id().name(), node.address()));
       }
@@ -193,7 +196,7 @@ public final class DigestReads {
     return draft == null || SizeEstimate.of(draft.result()) > parts.answerBytes() ? null : draft;
   }
 
-  /** Prefers nodes that are asked anyway, and takes turns else. Leaves out those that were late. */
+  /** Prefers nodes that are asked anyway, and takes turns else. Leaves out late and sick ones. */
   private List<String> choose(List<String> from, int count) {
     List<String> chosen = new ArrayList<>(count);
     for (String node : from) {
@@ -203,7 +206,8 @@ public final class DigestReads {
     }
     for (int i = 0; i < from.size() && chosen.size() < count; i++) {
       String node = from.get((int) ((last + i) % from.size()));
-      if (!chosen.contains(node) && !lateAt.containsKey(node) && addresses.containsKey(node)) {
+      boolean isSlow = lateAt.containsKey(node) || sick.contains(node);
+      if (!chosen.contains(node) && !isSlow && addresses.containsKey(node)) {
         chosen.add(node);
       }
     }

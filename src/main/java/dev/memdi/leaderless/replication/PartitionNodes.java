@@ -47,6 +47,7 @@ public final class PartitionNodes {
   private final AbsentNodes absent;
   private final Map<String, Long> lastMessageAt = new TreeMap<>();
   private Set<String> reachable = new TreeSet<>();
+  private Set<String> sick = Set.of();
   private long probedAt = Long.MIN_VALUE;
   private PartitionAssignment assignment = PartitionAssignment.UNKNOWN;
   private List<String> others = List.of();
@@ -78,6 +79,7 @@ public final class PartitionNodes {
 
   public void changed(ClusterView view) {
     absent.changed(view.holders());
+    sick = view.sick().keySet();
     holders.clear();
     addresses.clear();
     Map<String, List<Long>> processes = new TreeMap<>();
@@ -205,6 +207,17 @@ public final class PartitionNodes {
    */
   public boolean areAtRest() {
     return wellKnown.containsAll(others) && slices.receivers().isEmpty();
+  }
+
+  /** Whether that node, which may be this one, is sick. It still counts in quorums. */
+  public boolean isSick(String node) {
+    return sick.contains(node);
+  }
+
+  /** Those of these nodes that are not sick, or all if each is. */
+  public List<String> preferSound(List<String> nodes) {
+    List<String> sound = nodes.stream().filter(node -> !isSick(node)).toList();
+    return sound.isEmpty() ? nodes : sound;
   }
 
   /**

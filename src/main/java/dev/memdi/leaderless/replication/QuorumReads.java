@@ -21,6 +21,7 @@ import dev.memdi.leaderless.message.PartitionMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -198,6 +199,7 @@ public final class QuorumReads {
     fastestFirst.removeIf(
         node -> now - lateAt.getOrDefault(node, now - AVOIDED_NANOS) < AVOIDED_NANOS);
     Collections.rotate(fastestFirst, replica.plan().partition());
+    fastestFirst.sort(Comparator.comparing(nodes::isSick));
     return fastestFirst;
   }
 

@@ -80,10 +80,11 @@ public final class WriteFanOut {
       return List.of();
     }
     List<String> first = fastestFirst();
-    if (awaited >= first.size()) {
+    int asked = awaited + (nodes.isSick(replica.name()) ? 1 : 0); // its own fsync may be late
+    if (asked >= first.size()) {
       return sendRest();
     }
-    List<String> now = first.subList(0, awaited);
+    List<String> now = first.subList(0, asked);
     if (unacknowledged.isEmpty() && !written.isEmpty()) {
       unacknowledged.addAll(now);
       awaitedDots = written.values().iterator().next();
@@ -112,6 +113,7 @@ public final class WriteFanOut {
     if (!lateAt.isEmpty()) {
       fastestFirst.sort(Comparator.comparing(lateAt::containsKey));
     }
+    fastestFirst.sort(Comparator.comparing(nodes::isSick));
     return fastestFirst;
   }
 

@@ -27,6 +27,7 @@ import dev.memdi.leaderless.replication.QuorumReads;
 import dev.memdi.leaderless.replication.WaitingWrites;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -61,6 +62,7 @@ public final class Coordinator {
   private final ForwardedRequests forwarded;
   private final List<CoordinatedRequest> queued =
       new ArrayList<>(); // for a complete replica, or a flush
+  private Optional<String> detour = Optional.empty();
   private long queuedBytes;
   private boolean ended;
   private boolean holdsBack; // some queued writes wait for a flush
@@ -191,7 +193,7 @@ public final class Coordinator {
 
   /** Executes a read of one replica on this node, or refuses it. */
   public void readHere(Request request, Consumer<Outcome> whenDone) {
-    if (others.isComplete()) {
+    if (others.isComplete() && findDetour().isEmpty()) {
       submit(request, whenDone, false);
     } else {
       whenDone.accept(new Outcome.Refused(Refusal.Unavailable.NO_REPLICA));
@@ -234,7 +236,10 @@ public final class Coordinator {
 
   private Optional<String> betterNode(CoordinatedRequest pending) {
     if (!others.isComplete()) {
-      return nodes.best(others.complete());
+      return nodes.best(nodes.preferSound(others.complete()));
+    }
+    if (findDetour().isPresent()) {
+      return detour;
     }
     if (!pending.kind().isSequenced()) {
       return Optional.empty();
@@ -243,10 +248,34 @@ public final class Coordinator {
     List<String> complete = new ArrayList<>(others.complete());
     complete.add(replica.name());
     complete.sort(Comparator.naturalOrder());
+    complete = nodes.preferSound(complete);
     // the account of one node can make large writes take turns, for the sake of all nodes
     boolean isLarge = !pending.isRead() && fetchedBytes(pending) > ConditionalWrites.ROUND_BYTES;
     return Optional.of(complete.get(isLarge ? 0 : replica.plan().partition() % complete.size()))
         .filter(node -> !node.equals(replica.name()));
+  }
+
+  /**
+   * While its sick disk is far behind, this replica takes no writes, and one sound node serves its
+   * clients. They must see their own writes, so that also gets reads, until this has caught up.
+   */
+  private Optional<String> findDetour() {
+    boolean isStuck = replica.isCongested() && nodes.isSick(replica.name());
+    if (isStuck
+        || (detour.isPresent() && !(forwarded.isEmpty() && others.hasAllOf(detour.get())))) {
+      List<String> sound = new ArrayList<>(others.complete());
+      sound.removeIf(nodes::isSick);
+      Collections.rotate(sound, replica.plan().partition());
+      detour = detour.filter(sound::contains).or(() -> nodes.best(sound));
+    } else {
+      detour = Optional.empty();
+    }
+    return detour;
+  }
+
+  /** Whether another node serves this one's clients, so that its replica may lack their writes. */
+  public boolean isBypassed() {
+    return detour.isPresent();
   }
 
   /** An incomplete replica takes only blind writes. An unassigned one keeps them as hints. */

@@ -14,6 +14,8 @@ public final class ActiveDiskFaults {
   private Duration minDelay = Duration.ZERO;
   private Duration maxDelay = Duration.ZERO;
   private Duration extraDelay = Duration.ZERO;
+  private long bandwidth = Long.MAX_VALUE;
+  private boolean hangs;
 
   /** Limits the disk to this many bytes. Existing data stays. */
   public void capacity(long bytes) {
@@ -39,6 +41,24 @@ public final class ActiveDiskFaults {
   /** Makes each fsync take up to this much longer. */
   public void extraDelay(Duration max) {
     extraDelay = max;
+  }
+
+  /** An fsync also takes the time that its file's new bytes need. The default is no limit. */
+  public void bandwidth(long bytesPerSecond) {
+    bandwidth = bytesPerSecond;
+  }
+
+  /** While the disk hangs, no fsync ends. */
+  public void hang(boolean now) {
+    hangs = now;
+  }
+
+  boolean hangs() {
+    return hangs;
+  }
+
+  Duration transferTime(long bytes) {
+    return Duration.ofSeconds(bytes).dividedBy(bandwidth);
   }
 
   long capacity() {

@@ -129,6 +129,7 @@ final class OpenDisk implements Disk {
   public CompletionStage<Void> forceNames() {
     return force(
         "the names",
+        0,
         disk.directory()::forced,
         moment -> disk.directory().forceFailed(moment, disk.random()));
   }
@@ -170,10 +171,11 @@ final class OpenDisk implements Disk {
     return new IOException("can't write to " + name + ": no space left on device (simulated)");
   }
 
-  private CompletionStage<Void> force(String what, LongConsumer succeed, LongConsumer fail) {
+  private CompletionStage<Void> force(
+      String what, long bytes, LongConsumer succeed, LongConsumer fail) {
     long moment = disk.moment();
     boolean fails = disk.troubles().forceFails(disk.random());
-    Duration delay = disk.troubles().delay(disk.random());
+    Duration delay = disk.troubles().delay(disk.random()).plus(disk.troubles().transferTime(bytes));
     var done = new CompletableFuture<Void>();
     Runnable end =
         () -> {
@@ -189,16 +191,25 @@ final class OpenDisk implements Disk {
           }
         };
     if (delay.isZero()) {
-      end.run();
+      unlessHung(end);
     } else {
-      later.after(delay, end);
+      later.after(delay, () -> unlessHung(end));
     }
     return done;
+  }
+
+  private void unlessHung(Runnable end) {
+    if (disk.troubles().hangs()) {
+      later.after(Duration.ofMillis(50), () -> unlessHung(end));
+    } else {
+      end.run();
+    }
   }
 
   private final class OpenFile implements DiskFile {
     private final String name;
     private final Sectors file;
+    private long unforced;
     private boolean closed;
 
     OpenFile(String name, Sectors file) {
@@ -241,6 +252,7 @@ final class OpenDisk implements Disk {
       }
       byte[] reached = written == bytes.length ? bytes : Arrays.copyOf(bytes, written);
       file.write(reached, position, disk.nextMoment());
+      unforced += written;
       if (full) {
         throw noSpace(name);
       }
@@ -254,8 +266,10 @@ final class OpenDisk implements Disk {
       if (closed) {
         return CompletableFuture.failedFuture(new IOException(name + " was closed"));
       }
+      long bytes = unforced;
+      unforced = 0;
       return OpenDisk.this.force(
-          name, file::forced, moment -> file.forceFailed(moment, disk.random()));
+          name, bytes, file::forced, moment -> file.forceFailed(moment, disk.random()));
     }
 
     @Override
