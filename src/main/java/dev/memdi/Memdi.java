@@ -8,6 +8,7 @@ import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.admin.EdgeFindings;
 import dev.memdi.admin.RedisGateway;
 import dev.memdi.api.Internal;
+import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
 import dev.memdi.client.RedisConnections;
@@ -21,6 +22,7 @@ import dev.memdi.edge.http.HttpEdge;
 import dev.memdi.edge.http.MountedRoutes;
 import dev.memdi.edge.resp.RespAssembly;
 import dev.memdi.edge.resp.RespEdge;
+import dev.memdi.health.HealthMonitor;
 import dev.memdi.link.LoopExecutor;
 import dev.memdi.metrics.IndexMeters;
 import dev.memdi.metrics.NodeMeters;
@@ -184,6 +186,20 @@ public final class Memdi implements Extension {
     LeaderlessMeters.start(system, routers, meters);
     this.channels = parts.channels();
     this.placement = parts.leaders();
+    watchHealth();
+  }
+
+  private void watchHealth() {
+    HealthMonitor health = HealthMonitor.start(system, new SystemClock(), channels.peers(), meters);
+    board
+        .findings()
+        .watch(() ->
+            health.findings(
+                routers.all().stream()
+                    .map(Router::keyspace)
+                    .filter(Keyspace::isOnDisk)
+                    .map(Keyspace::name)
+                    .toList()));
   }
 
   private static ExtensionId<Memdi> id(SafetyRules safety, StoreRules storeRules) {

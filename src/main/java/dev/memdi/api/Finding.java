@@ -70,6 +70,8 @@ public record Finding(Kind kind, String text, List<String> keyspaces) {
     OLD_RELEASE(Effect.DEGRADED),
     /** The node has users, but asks other nodes for neither a secret nor a certificate. */
     NO_SECRET(Effect.WARNING),
+    /** The node has a {@link Sickness}, and gives way to the others. */
+    NODE_SICK(Effect.DEGRADED),
     /** A problem of a later version. */
     OTHER_PROBLEM(Effect.DEGRADED),
     /** A warning of a later version. */

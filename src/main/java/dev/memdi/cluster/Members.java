@@ -29,7 +29,7 @@ import org.apache.pekko.cluster.typed.Subscribe;
  * changes.
  */
 public final class Members {
-  public sealed interface Command permits Changed, Current, LinksChanged {}
+  public sealed interface Command permits Changed, Current, LinksChanged, HealthChanged {}
 
   /** The cluster has changed. The state that is requested next contains the change. */
   private record Changed() implements Command {}
@@ -45,6 +45,7 @@ public final class Members {
   private final SharedSettingsRole.Differences differences = new SharedSettingsRole.Differences();
   private ClusterView last = ClusterView.EMPTY;
   private LinksChanged links = LinksChanged.NONE;
+  private HealthChanged health = HealthChanged.NONE;
   private List<String> lastConflicts = List.of();
 
   private Members(ActorContext<Command> context, Clock clock, ActorRef<ClusterView> receiver) {
@@ -56,6 +57,10 @@ public final class Members {
         .getSystem()
         .eventStream()
         .tell(new EventStream.Subscribe<>(LinksChanged.class, context.getSelf().narrow()));
+    context
+        .getSystem()
+        .eventStream()
+        .tell(new EventStream.Subscribe<>(HealthChanged.class, context.getSelf().narrow()));
     subscribe(MemberEvent.class);
     subscribe(ReachabilityEvent.class);
     cluster.subscriptions().tell(new GetCurrentState(states));
@@ -88,6 +93,10 @@ public final class Members {
         links = changed;
         cluster.subscriptions().tell(new GetCurrentState(states));
       }
+      case HealthChanged changed -> {
+        health = changed;
+        cluster.subscriptions().tell(new GetCurrentState(states));
+      }
       case Current(CurrentClusterState state) -> {
         ended.tell(new EndedMembers.Changed(state));
         publish(state);
@@ -106,7 +115,8 @@ public final class Members {
     Set<Member> unreachable = new HashSet<>(state.getUnreachable());
     unreachable.removeIf(member ->
         NodeRole.of(member).filter(role -> links.linked().contains(role.id())).isPresent());
-    ClusterView view = new ClusterView(view(members, unreachable).nodes(), links.reach());
+    ClusterView view =
+        health.addTo(new ClusterView(view(members, unreachable).nodes(), links.reach()));
     if (view.equals(last) && conflicts.equals(lastConflicts)) {
       return;
     }

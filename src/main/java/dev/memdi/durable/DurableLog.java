@@ -1,7 +1,9 @@
 package dev.memdi.durable;
 
+import dev.memdi.durable.disk.LogWrites;
 import dev.memdi.durable.disk.RecoveryProgress;
 import dev.memdi.durable.journal.Chunked;
+import dev.memdi.durable.journal.EmbeddedJournal;
 import dev.memdi.durable.journal.JournalDamagedException;
 import dev.memdi.durable.journal.RetainedSegments;
 import dev.memdi.durable.snapshot.SnapshotDamagedException;
@@ -12,6 +14,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -141,6 +144,7 @@ public final class DurableLog<E, S>
   private final Fold<E, S> fold;
   private final ActorRef<Recovered<S>> recoveredTo;
   private final ActorRef<Unreadable> unreadableTo;
+  private final Optional<LogWrites.Writer> timed; // the embedded journal times its own writes
   private boolean recovered;
   private Optional<E> only = Optional.empty(); // the latest event, if it resets the state
 
@@ -157,6 +161,10 @@ public final class DurableLog<E, S>
     this.fold = fold;
     this.recoveredTo = recoveredTo;
     this.unreadableTo = unreadableTo;
+    this.timed =
+        EmbeddedJournal.isAt(plugins.journal(), context.getSystem().settings().config())
+            ? Optional.empty()
+            : Optional.of(LogWrites.of(context.getSystem().classicSystem()).writer());
   }
 
   /**
@@ -300,6 +308,7 @@ public final class DurableLog<E, S>
         .onSignal(
             RecoveryFailed.class,
             (state, failed) -> unreadableTo.tell(new Unreadable(failed.getFailure())))
+        .onSignal(PostStop.instance(), _ -> timed.ifPresent(write -> write.end(false)))
         .build();
   }
 
@@ -326,9 +335,11 @@ public final class DurableLog<E, S>
 
   private Effect<E, State<S>> persist(
       List<E> changes, long ticket, ActorRef<Reply> replyTo, Runnable then) {
+    timed.ifPresent(LogWrites.Writer::begin);
     return Effect()
         .persist(changes)
         .thenRun((State<S> written) -> {
+          timed.ifPresent(write -> write.end(true));
           replyTo.tell(new Done(ticket));
           then.run();
         });

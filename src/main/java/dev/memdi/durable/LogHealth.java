@@ -9,21 +9,16 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices that a log hangs or has failed, whatever journal stores it. The log's owner reports its
- * writes; any thread reads the findings.
+ * Notices that a log has failed, whatever journal stores it. The log's owner reports; any thread
+ * reads the findings.
  */
 public final class LogHealth {
-  /** The default timeout of requests: those that wait for such a write have failed. */
-  public static final Duration LONG_WRITE = Duration.ofSeconds(5);
-
   /** A failed log is opened again each second, and seems to work until its next write. */
   public static final Duration AFTER_FAILURE = Duration.ofSeconds(3);
 
   private record Failure(String reason, long at) {}
 
   private final LongSupplier nanos;
-  private volatile boolean writing;
-  private volatile long writingSince;
   private volatile boolean broken;
   private volatile @Nullable Failure last;
   private volatile Optional<String> quarantine = Optional.empty();
@@ -33,21 +28,9 @@ public final class LogHealth {
     this.nanos = nanos;
   }
 
-  /** The log was given a write. It has one at a time. */
-  public void writeBegun() {
-    writingSince = nanos.getAsLong();
-    writing = true;
-  }
-
-  /** The log has confirmed its write, or its owner waits for none any more. */
-  public void writeEnded() {
-    writing = false;
-  }
-
   public void failed(String reason) {
     last = new Failure(reason, nanos.getAsLong());
     broken = true;
-    writing = false;
   }
 
   /** The log is in use again. */
@@ -73,22 +56,6 @@ public final class LogHealth {
   /** Where an earlier, damaged log is kept, if there is one. */
   public Optional<String> quarantine() {
     return quarantine;
-  }
-
-  /**
-   * The finding that a write has been open for long.
-   *
-   * @param keyspaces those whose requests wait for this log
-   */
-  public Optional<Finding> stall(List<String> keyspaces) {
-    return writing && nanos.getAsLong() - writingSince >= LONG_WRITE.toNanos()
-        ? Optional.of(
-            new Finding(
-                Finding.Kind.LOG_STALLED,
-                "a write to the log has been open for over %d s; check the disk or the database"
-                    .formatted(LONG_WRITE.toSeconds()),
-                keyspaces))
-        : Optional.empty();
   }
 
   /**

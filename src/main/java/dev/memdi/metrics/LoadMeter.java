@@ -82,13 +82,13 @@ final class LoadMeter {
 
   private static NodeLoad between(Reading before, Reading after) {
     Latencies.Counts answers = after.latencies.since(before.latencies);
-    Runtime jvm = Runtime.getRuntime();
+    long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     return new NodeLoad(
         Duration.ofNanos(after.nanos - before.nanos),
         after.requests - before.requests,
         answers.within(0.5),
         answers.within(0.99),
         Duration.ofNanos(after.cpuNanos - before.cpuNanos),
-        new Status.Memory(jvm.totalMemory() - jvm.freeMemory(), jvm.maxMemory()));
+        new Status.Memory(heap, Runtime.getRuntime().maxMemory()));
   }
 }

@@ -209,7 +209,6 @@ final class ReplicaBoard implements StoreListener {
     log.recovering(null);
     hasRecovered = false;
     faults.logFailure(why);
-    log.writeEnded();
     if (why != null) {
       log.failed(why);
     }
@@ -233,7 +232,6 @@ final class ReplicaBoard implements StoreListener {
     bytes = 0;
     takes(0);
     memory.heldBy(false, _ -> false);
-    log.writeEnded();
     log.works();
   }
 

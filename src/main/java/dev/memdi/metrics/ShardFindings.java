@@ -34,7 +34,6 @@ final class ShardFindings {
   void add(Keyspace keyspace, ReplicaBoard replica) {
     String name = keyspace.name();
     addFaults(replica);
-    replica.log().stall(List.of(name)).ifPresent(findings::add);
     if (replica.faults().leaderMissing().isPresent() || replica.faults().hasLostMajority()) {
       add(Finding.Kind.NO_LEADER, "a shard has had no leader for long", name);
     }
@@ -70,7 +69,6 @@ final class ShardFindings {
   /** Clients don't need the catalog, but its log shares their disk. */
   void addCatalog(ReplicaBoard replica) {
     addFaults(replica);
-    replica.log().stall(List.of()).ifPresent(findings::add);
     if (replica.faults().leaderMissing().isPresent()) {
       findings.add(
           new Finding(

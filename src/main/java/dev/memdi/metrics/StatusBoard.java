@@ -19,7 +19,6 @@ import dev.memdi.api.resharding.ReplicaIndexes;
 import dev.memdi.api.resharding.SpaceReport;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.durable.DurableLog;
-import dev.memdi.durable.LogHealth;
 import dev.memdi.durable.disk.RecoveryProgress;
 import dev.memdi.durable.disk.RecoveryProgress.Step;
 import dev.memdi.placement.core.PlacementReport;
@@ -323,16 +322,6 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   @Override
   public void saving(int shard, boolean saving) {
     board(shard).saving(saving);
-  }
-
-  @Override
-  public void writing(int shard, boolean open) {
-    LogHealth log = board(shard).log();
-    if (open) {
-      log.writeBegun();
-    } else {
-      log.writeEnded();
-    }
   }
 
   @Override

@@ -258,7 +258,6 @@ record PackageImports(String name, List<String> mayImport) {
               "edge.resp", // scripts find commands in its table
               "leaderless",
               "leaderless.core",
-              "health",
               "link",
               "metrics",
               "statistics",

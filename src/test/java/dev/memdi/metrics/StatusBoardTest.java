@@ -293,20 +293,6 @@ class StatusBoardTest {
   }
 
   @Test
-  void logWriteThatIsOpenForLongIsAProblem() {
-    board.writing(1, true);
-    clock.nanos += LogHealth.LONG_WRITE.toNanos() - 1;
-    assertThat(problems()).isEmpty();
-
-    clock.nanos++;
-    assertThat(problems()).containsExactly(Finding.Kind.LOG_STALLED);
-    assertThat(meters.get("memdi.problems").tag("kind", "log-stalled").gauge().value()).isOne();
-
-    board.writing(1, false);
-    assertThat(problems()).isEmpty();
-  }
-
-  @Test
   void failedLogStaysAProblemBetweenItsAttempts() {
     board.suspended(1, new IOException("the disk is full"));
     clock.nanos += LogHealth.AFTER_FAILURE.toNanos();

@@ -28,7 +28,8 @@ public record PeerNote(Topic topic, int kind, long number, Bytes name, Bytes bod
     UNREADY_INDEXES,
     OVERSIZED_INDEXES,
     AGGREGATE_CURSORS,
-    ACCOUNTS
+    ACCOUNTS,
+    HEALTH
   }
 
   /** The publishers of larger messages pause while a queue is full. */

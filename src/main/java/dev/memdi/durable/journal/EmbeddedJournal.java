@@ -76,6 +76,12 @@ public final class EmbeddedJournal extends AsyncWriteJournal {
     reader = context().actorOf(JournalReader.props(writer, settings), "reader");
   }
 
+  /** Whether the plugin with that ID is this one. */
+  public static boolean isAt(String plugin, Config config) {
+    String path = plugin + ".class";
+    return config.hasPath(path) && config.getString(path).equals(EmbeddedJournal.class.getName());
+  }
+
   @Override
   public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(
       Iterable<AtomicWrite> messages) {

@@ -3,6 +3,7 @@ package dev.memdi.durable.journal;
 import dev.memdi.durable.compression.Zstandard;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.JournalDirectory;
+import dev.memdi.durable.disk.LogWrites;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -79,6 +80,8 @@ final class JournalWriter extends AbstractActor {
   private final EmbeddedJournal.Settings settings;
   private final LoggingAdapter log = Logging.getLogger(getContext().getSystem(), this);
   private final Pace.Load load = Pace.Load.of(getContext().getSystem());
+  private final LogWrites writes = LogWrites.of(getContext().getSystem());
+  private final LogWrites.Writer timed = writes.writer(); // all that it does up to each fsync
   private @Nullable SegmentedLog segments;
   private @Nullable Cancellable forceDue;
   private boolean turnComes;
@@ -106,6 +109,7 @@ final class JournalWriter extends AbstractActor {
   private void submit(JournalRequest request) {
     if (request instanceof JournalRequest.Write write) {
       load.journalBytes.addAndGet(write.bytes());
+      writes.wrote(write.bytes());
     }
     try {
       segments().submit(request);
@@ -135,6 +139,9 @@ final class JournalWriter extends AbstractActor {
 
   // After a bug the state of the log is unknown, so the journal does not continue.
   private void guarded(Runnable action) {
+    if (segments != null && segments.isOpen()) { // a long recovery is no sign of a bad disk
+      timed.begin();
+    }
     try {
       action.run();
     } catch (RuntimeException e) {
@@ -143,6 +150,7 @@ final class JournalWriter extends AbstractActor {
         segments.abandon(e);
       }
     }
+    timed.end(false);
     if (segments != null && segments.hasUnforced() && forceDue == null) {
       forceDue =
           getContext()
@@ -194,6 +202,9 @@ final class JournalWriter extends AbstractActor {
   private void after(CompletionStage<Void> stage, Consumer<@Nullable Throwable> next) {
     CompletableFuture<Void> future = stage.toCompletableFuture();
     if (future.isDone()) {
+      if (timed.end(!future.isCompletedExceptionally())) {
+        timed.begin();
+      }
       next.accept(future.isCompletedExceptionally() ? future.exceptionNow() : null);
     } else {
       var self = getSelf();

@@ -60,6 +60,10 @@ final class SegmentedLog {
     return appender.unforcedBytes() > 0;
   }
 
+  boolean isOpen() {
+    return opened;
+  }
+
   SegmentCatalog catalog() {
     return catalog;
   }

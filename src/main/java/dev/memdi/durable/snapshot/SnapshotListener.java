@@ -6,6 +6,9 @@ import java.time.Duration;
 interface SnapshotListener {
   void progress(SnapshotProgress progress);
 
+  /** A save gives that much to the disk. */
+  default void wrote(long bytes) {}
+
   /** A snapshot has got its final name. */
   default void saved(SnapshotHeader about, long bytes, Duration took) {}
 

@@ -3,6 +3,7 @@ package dev.memdi.durable.snapshot;
 import com.typesafe.config.Config;
 import dev.memdi.durable.disk.DiskSetup;
 import dev.memdi.durable.disk.JournalDirectory;
+import dev.memdi.durable.disk.LogWrites;
 import dev.memdi.durable.disk.RecoveryProgress;
 import dev.memdi.durable.journal.Pace;
 import java.io.IOException;
@@ -56,6 +57,7 @@ public final class SnapshotPlugin extends SnapshotStore {
   /** They wait for a save of their log: a replica that restarts must find what it began to save. */
   private final Set<Job<?, ?>> heldLoads = new LinkedHashSet<>();
 
+  private final LogWrites writes = LogWrites.of(context().system());
   private final SnapshotListener listener = new Announcer();
   private @Nullable SnapshotFiles files;
 
@@ -222,6 +224,11 @@ public final class SnapshotPlugin extends SnapshotStore {
   }
 
   private final class Announcer implements SnapshotListener {
+    @Override
+    public void wrote(long bytes) {
+      writes.wrote(bytes);
+    }
+
     @Override
     public void progress(SnapshotProgress progress) {
       context().system().eventStream().publish(progress);

@@ -95,12 +95,14 @@ final class SnapshotSave implements SnapshotWork<SnapshotName> {
     keepSpaceFree();
     int count = snapshot.about().chunks().orElse(0);
     boolean pauses = false;
-    for (long end = to.position() + settings.sliceBytes();
+    long before = to.position();
+    for (long end = before + settings.sliceBytes();
         chunks.isPresent() && nextChunk < count && to.position() < end && !pauses;
         nextChunk++) {
       pauses = pace.pausesAfter(to.chunk(chunks.get(), nextChunk));
       saving.at(nextChunk + 1, count, to.position());
     }
+    listener.wrote(to.position() - before);
     if (nextChunk < count) {
       // Syncs piece by piece: a single fsync at the end would block the journal's own for long.
       return new Wait<>(pauses ? open.force().thenCompose(_ -> pace.pause()) : open.force());

@@ -57,11 +57,16 @@ public final class VitalsMeter {
   }
 
   public void writeEnded(long begunAt, long now) {
-    unfinished.remove(Long.valueOf(begunAt));
+    writeDropped(begunAt);
     current.busy += now - Math.max(begunAt, tickedAt);
     current.writes++;
     current.longest = Math.max(current.longest, now - begunAt);
     latestWrite = Math.max(latestWrite, begunAt);
+  }
+
+  /** That write has failed, or needed no fsync. So it says nothing on the disk's speed. */
+  public void writeDropped(long begunAt) {
+    unfinished.remove(Long.valueOf(begunAt));
   }
 
   /** A log or a snapshot has given that much to the disk. */

@@ -201,7 +201,6 @@ public final class PartitionLog {
   }
 
   private void lost() {
-    storage.health().writeEnded();
     log = Optional.empty();
     writing.ifPresent(batch -> unwritten.addAll(batch.changes()));
     writing = Optional.empty();
@@ -303,7 +302,6 @@ public final class PartitionLog {
 
   private void send(DurableLog.Command<PartitionEvent> command, Batch batch) {
     writing = Optional.of(batch);
-    storage.health().writeBegun();
     log.orElseThrow().tell(command);
   }
 
@@ -313,7 +311,6 @@ public final class PartitionLog {
     Optional<Saving> saved = saving.filter(each -> each.ticket() == answered);
     switch (reply) {
       case DurableLog.Done _ when written.isPresent() -> {
-        storage.health().writeEnded();
         writing = Optional.empty();
         memory.batchWritten();
         if (written.get().forced() && !mayLack) {

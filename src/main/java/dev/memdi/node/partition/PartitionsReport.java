@@ -171,7 +171,6 @@ final class PartitionsReport implements LeaderlessReport {
     Keyspace now = keyspace.get();
     List<Finding> findings = new ArrayList<>();
     for (Part part : parts) {
-      part.log.stall(List.of(now.name())).ifPresent(findings::add);
       part.log.failure(List.of(now.name())).ifPresent(findings::add);
     }
     quarantine(now.name()).ifPresent(findings::add);

@@ -69,6 +69,7 @@ final class FindingLog {
           ZONE_LOSS,
           NO_ZONE ->
           StartupGrace.isOver(uptime) && hasLasted(finding, uptime, ReadinessMonitor.PERIOD);
+      case NODE_SICK -> false; // logged at once, by its source
       default -> true;
     };
   }

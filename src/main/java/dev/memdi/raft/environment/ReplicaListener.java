@@ -21,9 +21,6 @@ public interface ReplicaListener {
   /** The journal has this replica's log up to that index. Called on the replicator's thread. */
   default void persisted(int shard, long index) {}
 
-  /** The log was given a write, or has confirmed it. Called on the replicator's thread. */
-  default void writing(int shard, boolean open) {}
-
   /** The log has begun or ended to save a snapshot. Called on the replicator's thread. */
   default void saving(int shard, boolean saving) {}
 

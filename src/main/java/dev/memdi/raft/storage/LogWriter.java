@@ -85,7 +85,6 @@ public final class LogWriter {
   private final DataMemory memory;
   private final CacheBudget caches;
   private RaftCore core;
-  private long open = -1; // the ticket of the latest write
   private long headCopiesBytes;
   private boolean exposed;
   private boolean capturing;
@@ -361,12 +360,7 @@ public final class LogWriter {
    */
   public Optional<WriteAhead.Batch> durable(DurableLog.Reply reply) {
     return switch (reply) {
-      case DurableLog.Done done -> {
-        if (done.ticket() == open) {
-          listener.writing(shard, false);
-        }
-        yield writeAhead.done(done.ticket());
-      }
+      case DurableLog.Done done -> writeAhead.done(done.ticket());
       case DurableLog.SnapshotSaved kept -> {
         retainedSegments.settled(); // requests since then were about the old log
         onDisk.ended(true);
@@ -397,10 +391,8 @@ public final class LogWriter {
       return writeAhead.done(next.get().ticket());
     }
     if (next.isPresent()) {
-      open = next.get().ticket();
-      listener.writing(shard, true);
       if (next.get().snapshot().map(Chunked::chunks).orElse(null) instanceof Chunks(var saved, _)) {
-        flusher.ifPresent(it -> it.saving(open, saved));
+        flusher.ifPresent(it -> it.saving(next.get().ticket(), saved));
       }
       log.tell(command(next.get()));
     }

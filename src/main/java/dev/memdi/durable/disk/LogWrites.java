@@ -1,0 +1,75 @@
+package dev.memdi.durable.disk;
+
+import org.apache.pekko.actor.AbstractExtensionId;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Extension;
+import org.jspecify.annotations.Nullable;
+
+/** Tells one observer of the writes of all logs of a node, whatever journal stores them. */
+public final class LogWrites implements Extension {
+  private static final AbstractExtensionId<LogWrites> ID =
+      new AbstractExtensionId<>() {
+        @Override
+        public LogWrites createExtension(ExtendedActorSystem system) {
+          return new LogWrites();
+        }
+      };
+
+  /** Is called by the threads that write, so it must not block. */
+  public interface Observer {
+    Write begin();
+
+    void wrote(long bytes);
+  }
+
+  /** A write that has begun. */
+  public interface Write {
+    /**
+     * @param isDurable false if it has failed, or has ended without an fsync
+     */
+    void end(boolean isDurable);
+  }
+
+  /** Has one write at a time. Not thread-safe. */
+  public final class Writer {
+    private @Nullable Write open;
+
+    public void begin() {
+      Observer present = observer;
+      open = present == null ? null : present.begin();
+    }
+
+    /** Returns whether a write was open. */
+    public boolean end(boolean isDurable) {
+      Write ended = open;
+      open = null;
+      if (ended != null) {
+        ended.end(isDurable);
+      }
+      return ended != null;
+    }
+  }
+
+  private volatile @Nullable Observer observer;
+
+  public static LogWrites of(ActorSystem system) {
+    return ID.get(system);
+  }
+
+  public void observeBy(Observer only) {
+    observer = only;
+  }
+
+  public Writer writer() {
+    return new Writer();
+  }
+
+  /** A log or a snapshot gives that much to the disk. */
+  public void wrote(long bytes) {
+    Observer present = observer;
+    if (present != null) {
+      present.wrote(bytes);
+    }
+  }
+}

@@ -1,0 +1,142 @@
+package dev.memdi.health;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Clock;
+import dev.memdi.api.NodeId;
+import dev.memdi.api.Sickness;
+import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.cluster.HealthChanged;
+import dev.memdi.cluster.peer.PeerNote;
+import dev.memdi.cluster.peer.Peers;
+import dev.memdi.health.core.Vitals;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Exchanges values and verdicts with the other nodes. Each verdict is echoed, which measures the
+ * round trip. Nodes of release 0.6.0 ignore the topic. Thread-safe.
+ */
+final class HealthNotes implements Peers.StatefulService {
+  private static final int QUESTION = 0;
+
+  /** The name is the sender's sickness, or empty. The number is the sender's time. */
+  private static final int VERDICT = 1;
+
+  private static final int ECHO = 2;
+
+  private final Peers peers;
+  private final Clock clock;
+  private final HealthMeters meters;
+  private final Supplier<Vitals> own;
+  private final Consumer<HealthChanged> changes;
+  private final SortedMap<NodeId, Sickness> sick = new TreeMap<>();
+
+  HealthNotes(
+      Peers peers,
+      Clock clock,
+      HealthMeters meters,
+      Supplier<Vitals> own,
+      Consumer<HealthChanged> changes) {
+    this.peers = peers;
+    this.clock = clock;
+    this.meters = meters;
+    this.own = own;
+    this.changes = changes;
+  }
+
+  /** Passes on the values of the peers that answer in time, and are not sick. */
+  void ask(Consumer<List<Vitals>> then) {
+    peers.ask(note(QUESTION, 0, Bytes.EMPTY), answers -> then.accept(ofSoundPeers(answers)));
+  }
+
+  private synchronized List<Vitals> ofSoundPeers(Map<NodeId, Bytes> answers) {
+    return answers.entrySet().stream()
+        .filter(answer -> !answer.getValue().isEmpty() && !sick.containsKey(answer.getKey()))
+        .map(answer -> read(new ByteReader(answer.getValue())))
+        .toList();
+  }
+
+  /** Tells all nodes this one's verdict. */
+  synchronized void announce(Optional<Sickness> cause) {
+    set(peers.self(), cause);
+    peers.nodes().forEach(this::greet);
+  }
+
+  /** Also makes up for a greeting that came before the receiver had this service. */
+  void repeat() {
+    peers.nodes().stream().filter(peers::answers).forEach(this::greet);
+  }
+
+  @Override
+  public synchronized void greet(NodeId node) {
+    Sickness cause = sick.get(peers.self());
+    peers.sendState(
+        node, note(VERDICT, clock.nanos(), cause == null ? Bytes.EMPTY : Bytes.utf8(cause.name())));
+  }
+
+  @Override
+  public synchronized void forget(NodeId node) {
+    set(node, Optional.empty());
+    if (peers.nodes().stream().noneMatch(other -> other.name().equals(node.name()))) {
+      meters.forget(node.name());
+    }
+  }
+
+  @Override
+  public synchronized Bytes handle(NodeId from, PeerNote note) {
+    if (note.kind() == QUESTION) {
+      return write(own.get());
+    } else if (!peers.nodes().contains(from)) {
+      return Bytes.EMPTY; // it was forgotten meanwhile
+    } else if (note.kind() == VERDICT) {
+      String name = note.name().utf8();
+      set(from, Arrays.stream(Sickness.values()).filter(it -> it.name().equals(name)).findAny());
+      peers.send(from, note(ECHO, note.number(), Bytes.EMPTY));
+    } else if (note.kind() == ECHO) {
+      meters.roundTrip(from.name(), clock.nanos() - note.number());
+    }
+    return Bytes.EMPTY;
+  }
+
+  private void set(NodeId node, Optional<Sickness> cause) {
+    if (!cause.equals(Optional.ofNullable(sick.get(node)))) {
+      sick.compute(node, (_, _) -> cause.orElse(null));
+      changes.accept(new HealthChanged(new TreeMap<>(sick)));
+    }
+  }
+
+  private static PeerNote note(int kind, long number, Bytes name) {
+    return new PeerNote(PeerNote.Topic.HEALTH, kind, number, name);
+  }
+
+  private static Bytes write(Vitals vitals) {
+    ByteWriter out = new ByteWriter();
+    out.putSigned(vitals.latePercent());
+    out.putSigned(vitals.busyPercent());
+    out.putSigned(vitals.open());
+    out.putSigned(vitals.longest());
+    out.putSigned(vitals.mean());
+    out.putSigned(vitals.sinceWrite());
+    out.putSigned(vitals.bytes());
+    return out.toBytes();
+  }
+
+  /** A later release may add values at the end. */
+  private static Vitals read(ByteReader in) {
+    return new Vitals(
+        in.takeSigned(),
+        in.takeSigned(),
+        in.takeSigned(),
+        in.takeSigned(),
+        in.takeSigned(),
+        in.takeSigned(),
+        in.takeSigned());
+  }
+}
