@@ -204,6 +204,7 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
   }
 
   private void plan() {
+    term.ifPresent(present -> present.areSick(view.sick().keySet()));
     term.ifPresent(present -> findings = present.findings(catalog, parts.leaderless()));
     if (!isWriting && catalog.epoch() > needed) {
       term.flatMap(present -> present.next(catalog)).ifPresent(this::write);

@@ -85,6 +85,10 @@ final class BalancerTerm {
     reports = reports.with(List.of(node.report()), now());
   }
 
+  void areSick(Set<String> names) {
+    reports = reports.withSick(names);
+  }
+
   /** The catalog has changed: there may be something to do. */
   void wake() {
     isBusy = true;

@@ -72,7 +72,7 @@ final class LeaderBalance {
 
   private boolean mayLead(PlacedShard shard, PlacedNode node) {
     boolean answers = !node.isSilent() && shard.isAnsweringVoter(node.name());
-    return node.node.state() == State.IN && situation.rules.mayLead(answers);
+    return node.node.state() == State.IN && !node.isSick && situation.rules.mayLead(answers);
   }
 
   /** After an election, it takes some time to measure the load. */

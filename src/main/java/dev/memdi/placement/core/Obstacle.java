@@ -23,6 +23,7 @@ public record Obstacle(int shard, String node, Cause cause) {
      */
     ZONE_MAJORITY("one zone would get the majority of a shard's replicas"),
     STALLED("the node that could take it made no progress in receiving it"),
+    SICK("the node that could take it is sick"),
     NO_LEADER("the shard has no leader that reports"),
     MEMBER_SILENT("another member of the shard does not answer");
 

@@ -15,6 +15,8 @@ final class PlacedNode {
    */
   final long quietMillis;
 
+  final boolean isSick;
+
   private final PlacementRules rules;
   private final PlacementSettings settings;
   private final boolean settled;
@@ -38,6 +40,7 @@ final class PlacedNode {
     this.rules = rules;
     this.settings = settings;
     this.node = node;
+    this.isSick = reports.sick().contains(node.name());
     PlacementReports.Heard heard = reports.nodes().get(node.name());
     this.silentMillis = now - reports.lastSign(node);
     this.quietMillis = heard == null ? now - knownSince(node, now - silentMillis) : silentMillis;
@@ -112,7 +115,7 @@ final class PlacedNode {
 
   /** Whether it can receive a replica now: it takes one at a time, and none just after joining. */
   boolean isFree() {
-    return isOpen() && settled && rules.mayReceive(receiving);
+    return isOpen() && settled && !isSick && rules.mayReceive(receiving);
   }
 
   /** Whether it can send a replica now, which the leader of a shard does. */

@@ -3,6 +3,7 @@ package dev.memdi.placement.core;
 import dev.memdi.placement.core.CatalogNode.State;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -12,8 +13,9 @@ import java.util.TreeMap;
  *
  * @param since when this balancer started
  * @param nodes the reports of each node, by name
+ * @param sick the names of the nodes that are sick now
  */
-public record PlacementReports(long since, SortedMap<String, Heard> nodes) {
+public record PlacementReports(long since, SortedMap<String, Heard> nodes, Set<String> sick) {
   /**
    * The reports of one node.
    *
@@ -24,7 +26,7 @@ public record PlacementReports(long since, SortedMap<String, Heard> nodes) {
 
   /** The reports of a balancer that starts: none. */
   public static PlacementReports startingAt(long now) {
-    return new PlacementReports(now, Collections.emptySortedMap());
+    return new PlacementReports(now, Collections.emptySortedMap(), Set.of());
   }
 
   /** With reports that have just come. */
@@ -34,7 +36,11 @@ public record PlacementReports(long since, SortedMap<String, Heard> nodes) {
       Heard before = next.get(report.node());
       next.put(report.node(), new Heard(before == null ? 1 : before.count + 1, now, report));
     }
-    return new PlacementReports(since, Collections.unmodifiableSortedMap(next));
+    return new PlacementReports(since, Collections.unmodifiableSortedMap(next), sick);
+  }
+
+  public PlacementReports withSick(Set<String> names) {
+    return new PlacementReports(since, nodes, names);
   }
 
   /** Whether that node has reported lately. */

@@ -164,7 +164,9 @@ final class Replacements {
       if (shard.hasStalledOn(node.name())) {
         cause = Cause.STALLED;
       } else if (!shard.isVoter(node.name()) && !node.hasCapacityFor(shard.size())) {
-        cause = Cause.NO_ROOM;
+        cause = cause == Cause.SICK ? cause : Cause.NO_ROOM; // a removal must wait for that node
+      } else if (!shard.isVoter(node.name()) && node.isSick) {
+        cause = Cause.SICK;
       } else if (best.isEmpty() || order.compare(node, best.get()) < 0) {
         best = Optional.of(node);
       }

@@ -55,6 +55,14 @@ class LeaderBalanceTest extends PlannedCluster {
   }
 
   @Test
+  void sickNodeGetsNoLeader() {
+    lead(1, "c", Reason.LEADERS);
+    sick.add("b");
+
+    assertHolds(next(), Cause.BALANCED);
+  }
+
+  @Test
   void aLeaderStaysUntilItsLoadIsSteady() {
     for (int i = 0; i < 3; i++) {
       load(i, 1_000, false);

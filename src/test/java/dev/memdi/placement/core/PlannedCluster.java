@@ -10,7 +10,9 @@ import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** A small cluster whose catalog and reports a test writes by hand. */
@@ -24,6 +26,8 @@ class PlannedCluster {
 
   /** For how many seconds each silent node has been so. */
   final Map<String, Long> silent = new TreeMap<>();
+
+  final Set<String> sick = new TreeSet<>();
 
   PlacementSettings settings = DefaultPlacement.SETTINGS;
 
@@ -80,7 +84,7 @@ class PlannedCluster {
       long at = NOW - 1_000 * silent.getOrDefault(node, 0L);
       reports = reports.with(List.of(report), at - 10_000).with(List.of(report), at);
     }
-    return reports;
+    return reports.withSick(sick);
   }
 
   /** The one that the catalog names, if it answers. */

@@ -37,6 +37,31 @@ class ReplacementsTest extends PlannedCluster {
   }
 
   @Test
+  void sickNodeGetsNoReplica() {
+    nodes("a", "b", "c", "d", "e");
+    shard(0, true, "a", "b", "c");
+    silence("c", 600);
+
+    sick.add("d");
+    assertMove(next(), 0, Reason.COPIES, "a", "b", "e");
+    sick.add("e");
+    assertHolds(next(), Cause.BLOCKED);
+    assertThat(obstacles()).containsExactly(new Obstacle(0, "c", Obstacle.Cause.SICK));
+  }
+
+  @Test
+  void sickNodeRelievesNoOther() {
+    nodes("a", "b", "c", "d");
+    for (int i = 0; i < 3; i++) {
+      shard(i, true, "a", "b", "c");
+    }
+    assertThat(next()).isInstanceOf(Decision.Reassign.class);
+
+    sick.add("d");
+    assertHolds(next(), Cause.BALANCED);
+  }
+
+  @Test
   void nodeThatTheShardsLeaderHearsIsNotReplaced() {
     nodes("a", "b", "c", "d");
     shard(0, false, "a", "b", "c");
