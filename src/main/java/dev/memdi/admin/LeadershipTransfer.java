@@ -2,6 +2,7 @@ package dev.memdi.admin;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.Sickness;
 import dev.memdi.api.Status;
 import dev.memdi.raft.Replicator;
 import dev.memdi.raft.core.log.Peer;
@@ -19,6 +20,10 @@ final class LeadershipTransfer {
     if (view.isWithoutData(target)) {
       return new Verdict.Impossible(
           target.name() + " can't lead, because its memdi.node.holds-data is off");
+    }
+    Sickness sickness = view.sick().get(target.name());
+    if (sickness != null) {
+      return new Verdict.Impossible(target.name() + " can't lead, because " + sickness.text());
     }
     Optional<ClusterReport.Found> leader = report.leader(shard);
     Optional<ClusterView.Node> leaderNode = leader.flatMap(found -> view.node(found.node()));

@@ -1,6 +1,7 @@
 package dev.memdi.routing;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.Sickness;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +46,11 @@ public final class Primary {
 
   public Optional<String> name() {
     return current.map(node -> node.id().name());
+  }
+
+  /** Why that node can't become the primary now, if it is sick. */
+  public synchronized Optional<Sickness> sicknessOf(String name) {
+    return Optional.ofNullable(view.sick().get(name));
   }
 
   /** Adds a listener, and returns the action that removes it. */

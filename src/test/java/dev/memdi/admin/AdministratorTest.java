@@ -19,6 +19,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Revision;
+import dev.memdi.api.Sickness;
 import dev.memdi.api.Status;
 import dev.memdi.api.ViewNodes;
 import dev.memdi.api.admin.AdminCommand;
@@ -533,6 +534,15 @@ class AdministratorTest {
         .isEqualTo(new Verdict.Accepted("a was asked to transfer the leadership of shard 0 to c"));
     assertThat(transferToRestarted(Reports.unborn(0)))
         .isEqualTo(new Verdict.Impossible("c is not a member of shard 0"));
+  }
+
+  @Test
+  void sickNodeIsNotAskedToLead() {
+    ClusterView view = view("a", "b").withSick(Map.of("b", Sickness.HUNG_DISK));
+    var report = new ClusterReport(1, view, Map.of(id("a"), node("a", leader(0, 1, "a", "b"))));
+
+    assertThat(LeadershipTransfer.start(0, id("b"), view, report, new Whereabouts()))
+        .isEqualTo(new Verdict.Impossible("b can't lead, because its disk hangs"));
   }
 
   @Test

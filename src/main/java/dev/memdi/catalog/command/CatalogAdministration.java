@@ -24,6 +24,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Quota;
 import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Result;
+import dev.memdi.api.Sickness;
 import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.api.admin.ReshardingStatus;
@@ -202,13 +203,19 @@ public final class CatalogAdministration implements ClusterAdministration {
                 : answer(new Verdict.NotFound("there is no node " + node)));
   }
 
-  private static Verdict primaryVerdict(String node, boolean isDone) {
+  private Verdict primaryVerdict(String node, boolean isDone) {
+    String why =
+        parts
+            .primary()
+            .sicknessOf(node)
+            .map(Sickness::text)
+            .orElse(
+                "it must reach all nodes, accept Redis clients and not be drained, and the catalog"
+                    + " needs a leader");
     return isDone
         ? new Verdict.Accepted(node + " is the primary")
         : new Verdict.Impossible(
-            node
-                + " has not become the primary: it must reach all nodes, accept Redis clients and"
-                + " not be drained, and the catalog needs a leader. See memdi status");
+            "%s has not become the primary: %s. See memdi status".formatted(node, why));
   }
 
   /** A node that the cluster no longer knows may still be in the catalog. */
