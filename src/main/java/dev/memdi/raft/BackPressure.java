@@ -112,7 +112,8 @@ final class BackPressure {
     if (reminder != null && reminder.message().term() != append.term()) {
       reminder = null;
     }
-    if (reminder != null || isBehind(core)) {
+    boolean awaitsDisk = append.entries().isEmpty() && append.commit() > core.log().lastIndex();
+    if (reminder != null || isBehind(core) || (awaitsDisk && unwritten > 0)) {
       leaderCommit = append.commit();
     }
     if (reminder == null
@@ -160,7 +161,7 @@ final class BackPressure {
     return (entries.allBytes() + unwritten > 0 && memory.isOverLimit()) || memory.awaitsSave();
   }
 
-  /** Whether a follower lacks committed entries because it has ignored some. */
+  /** Whether a follower lacks committed entries because it ignored some or awaits its disk. */
   boolean isBehind(RaftCore core) {
     return core.commit() < leaderCommit;
   }

@@ -32,6 +32,7 @@ final class RequestBatcher {
   private final BackPressure pressure;
   private final AskedFollowers followers = new AskedFollowers();
   private final GroupCommit.Member group;
+  private ClusterView view = ClusterView.EMPTY;
   private boolean lingers; // its writes wait for the next group
   private long proposedAt = RaftCore.NEVER;
   private boolean deferring; // its timer runs
@@ -172,7 +173,8 @@ final class RequestBatcher {
     boolean defers =
         core().configuration().voterCount() > 2
             && proposedAt != RaftCore.NEVER
-            && now - proposedAt < interval.toNanos();
+            && now - proposedAt < interval.toNanos()
+            && !hasSickVoter();
     Input.Propose proposal =
         writes.proposal(room(), defers, environment.turns().get().saving(core(), now));
     if (proposal.bursts().isEmpty()) {
@@ -191,6 +193,12 @@ final class RequestBatcher {
     }
   }
 
+  /** The majority that gets entries at once could include that voter, and would wait for it. */
+  private boolean hasSickVoter() {
+    return !view.sick().isEmpty()
+        && core().configuration().voters().stream().anyMatch(it -> view.isSick(it.id().name()));
+  }
+
   void reportProgress() {
     writes.reportProgress();
   }
@@ -202,6 +210,7 @@ final class RequestBatcher {
 
   /** The catalog's followers have no session to answer, so they get no offers. */
   void viewChanged(ClusterView view) {
+    this.view = view;
     if (shard < Keyspaces.SYSTEM_SHARD) {
       followers.viewChanged(view);
     }

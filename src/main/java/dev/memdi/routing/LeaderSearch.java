@@ -162,9 +162,10 @@ final class LeaderSearch {
     return List.copyOf(peers);
   }
 
-  /** The replicas to ask for changes, in that order. */
+  /** The replicas to ask for changes, in that order. A sick follower may get none for long. */
   List<Peer> watchOrder() {
-    return watchOrder(self, hasReplica, leader, view);
+    boolean isBehind = followsAnotherNode() && view.isSick(self.id().name());
+    return watchOrder(self, hasReplica && !isBehind, leader, view);
   }
 
   /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.Sickness;
 import dev.memdi.api.ViewNodes;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.raft.core.log.Peer;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -50,6 +52,17 @@ class LeaderSearchTest {
 
   private boolean followsNobody(long term, long now) {
     return search.replicaReported(new LeaderChange(0, term, Optional.empty()), now);
+  }
+
+  @Test
+  void sickNodeAsksTheLeaderForChangesInPlaceOfItsOwnReplica() {
+    search.viewChanged(
+        new ClusterView(List.of(up(A), up(B), up(C))).withSick(Map.of("a", Sickness.HUNG_DISK)));
+    follows(1, SELF);
+    assertThat(search.watchOrder()).containsExactly(SELF, B, C);
+
+    follows(2, C);
+    assertThat(search.watchOrder()).containsExactly(C, B);
   }
 
   @Test

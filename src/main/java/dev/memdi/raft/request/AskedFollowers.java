@@ -23,7 +23,9 @@ public final class AskedFollowers {
   public void viewChanged(ClusterView view) {
     names.clear();
     for (ClusterView.Node node : view.nodes()) {
-      names.put(node.id().incarnation(), node.id().name());
+      if (!view.isSick(node.id().name())) { // its replica may store the writes late, or never
+        names.put(node.id().incarnation(), node.id().name());
+      }
     }
     latest.keySet().retainAll(names.keySet());
   }

@@ -28,6 +28,9 @@ public final class WriteAhead {
   /** The maximum number of bytes of changes in one batch, unless a single step has more. */
   private static final long BATCH_BYTES = 4 << 20;
 
+  /** Answers to heartbeats pile up while a disk hangs. Like any message, they may be lost. */
+  private static final int MAX_ANSWERS = 1024;
+
   /**
    * Changes that become durable together.
    *
@@ -135,7 +138,7 @@ public final class WriteAhead {
       }
     }
     open.full = open.bytes >= BATCH_BYTES;
-    if (!atOnce) {
+    if (!atOnce && (!step.persist().isEmpty() || open.effects.size() < MAX_ANSWERS)) {
       open.effects.addAll(step.afterPersist());
     }
     seal(open, step.next());

@@ -7,11 +7,13 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Operation;
+import dev.memdi.api.Sickness;
 import dev.memdi.api.ViewNodes;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Subject;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +46,15 @@ class AskedFollowersTest {
     assertThat(asked(10, 1, WRITE)).as("the leader").isEmpty();
     assertThat(asked(40, 1, WRITE)).as("no member").isEmpty();
     assertThat(asked(50, 1, WRITE)).as("an unknown node").isEmpty();
+  }
+
+  @Test
+  void theLeaderAnswersTheWritesOfASickNode() {
+    followers.viewChanged(VIEW.withSick(Map.of("b", Sickness.HUNG_DISK)));
+    assertThat(asked(20, 1, WRITE)).isEmpty();
+
+    followers.viewChanged(VIEW);
+    assertThat(asked(20, 2, WRITE)).isPresent();
   }
 
   @Test

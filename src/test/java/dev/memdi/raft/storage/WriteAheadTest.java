@@ -10,6 +10,7 @@ import dev.memdi.raft.Stage;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.DurableState;
 import dev.memdi.raft.core.Effect;
+import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.Parameters;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.SafetyRules;
@@ -90,6 +91,20 @@ class WriteAheadTest {
         new StepResult(core(), List.of(), List.of(effect(1)), List.of()), Optional.empty(), 0);
 
     assertThat(writeAhead.next(0)).isEmpty();
+  }
+
+  @Test
+  void answersToHeartbeatsDoNotPileUpWhileTheDiskHangs() {
+    Effect answer = new Effect.Send(Stage.OTHER.id(), new Message.Appended(4, 0, 0));
+    add(List.of(term(4)), answer);
+    WriteAhead.Batch hung = next();
+    for (int i = 0; i < 10_000; i++) {
+      add(List.of(), answer);
+    }
+    add(List.of(term(5)), effect(1));
+
+    assertThat(writeAhead.done(hung.ticket())).isPresent();
+    assertThat(next().effects()).hasSizeLessThan(2_000).contains(answer).endsWith(effect(1));
   }
 
   @Test
