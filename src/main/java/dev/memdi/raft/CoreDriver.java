@@ -495,8 +495,14 @@ final class CoreDriver {
           reads.serve(serve.tokens(), actors.store(), core.shardTime(environment.clock().nanos()));
       case Effect.DropReads drop -> reads.drop(drop.tokens(), this::rejection);
       case Effect.BecameLeader elected -> becameLeader(elected);
-      case Effect.SteppedDown left -> {
-        logger.info("{}: stepped down as leader (term {})", Keyspaces.nameOf(shard), left.term());
+      case Effect.SteppedDown(long term, var cause) -> {
+        if (cause != Effect.SteppedDown.Cause.TRANSFER) { // that has logged its reason
+          logger.info(
+              "{}: stepped down as leader (term {}), because {}",
+              Keyspaces.nameOf(shard),
+              term,
+              cause.text());
+        }
         actors.store().tell(new Store.Follow());
         actors.heartbeats().tell(new HeartbeatMonitor.Follow());
         writes.dropRequesters();

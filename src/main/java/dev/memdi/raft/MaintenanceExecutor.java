@@ -2,6 +2,7 @@ package dev.memdi.raft;
 
 import dev.memdi.api.Burst;
 import dev.memdi.api.Clock;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
@@ -14,6 +15,8 @@ import dev.memdi.raft.maintenance.MaintenancePlan;
 import dev.memdi.raft.storage.InitialState;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import org.slf4j.Logger;
 
 /** Executes the {@link MaintenancePlan} at each heartbeat and at each change of the cluster. */
 final class MaintenanceExecutor {
@@ -24,6 +27,8 @@ final class MaintenanceExecutor {
   private final Peer self;
   private final ReplicaRefs refs;
   private final CoreDriver driver;
+  private final Logger logger;
+  private long electedAt = RaftCore.NEVER;
   private long unknownSince = RaftCore.NEVER; // to leaders, without a sign of one since then
 
   MaintenanceExecutor(
@@ -31,7 +36,9 @@ final class MaintenanceExecutor {
       ReplicaRefs refs,
       InitialState initialState,
       MaintenancePlan plan,
-      CoreDriver driver) {
+      CoreDriver driver,
+      Logger logger) {
+    this.logger = logger;
     this.plan = plan;
     this.skips = new IndexSkips(environment.revisions(), environment::cluster);
     this.initialVoters = initialState.initialVoters();
@@ -75,6 +82,7 @@ final class MaintenanceExecutor {
   }
 
   void becomeLeader(Replicator.BecomeLeader won) {
+    electedAt = clock.nanos();
     long floor = skips.floor(core().log());
     driver.step(new Input.BecomeLeader(won.term(), won.supporters(), won.suspects(), floor));
   }
@@ -135,8 +143,31 @@ final class MaintenanceExecutor {
 
   private void manage() {
     plan.giveUp(core()).ifPresent(driver::step);
-    plan.change(core(), clock.nanos()).ifPresent(driver::step);
-    plan.transfer(core(), clock.nanos()).ifPresent(driver::step);
+    plan.change(core(), clock.nanos()).ifPresent(it -> step(it, _ -> "this replica is removed"));
+    plan.transfer(core(), clock.nanos())
+        .ifPresent(it -> step(it, to -> plan.reasonFor(core(), to)));
+  }
+
+  /** Logs each transfer that begins, also one that will fail: it pauses the writes. */
+  private void step(Input input, Function<NodeId, String> reason) {
+    boolean wasTransferring = MaintenancePlan.isTransferring(core());
+    driver.step(input);
+    if (input instanceof Input.Transfer(NodeId to)
+        && !wasTransferring
+        && MaintenancePlan.isTransferring(core())) {
+      logger.info(
+          "{}: hands over to {}, because {}",
+          Keyspaces.nameOf(refs.shard()),
+          to.name(),
+          reason.apply(to));
+    }
+  }
+
+  /** Answers the election coordinator, which asks again if it gets no answer. */
+  void describeCandidate() {
+    if (!plan.holdsBack(core(), Math.max(electedAt, driver.leaderHeardAt()), clock.nanos())) {
+      driver.describeCandidate();
+    }
   }
 
   /** Transfers leadership to that node, or to the best successor. */
@@ -144,7 +175,8 @@ final class MaintenanceExecutor {
     target
         .map(node -> plan.choose(core(), node))
         .orElseGet(() -> plan.transferLeadership(core(), clock.nanos()))
-        .ifPresent(driver::step);
+        .ifPresent(
+            it -> step(it, _ -> plan.isSteppingAside() ? "this node stops" : "an operator asked"));
   }
 
   void stepAside() {

@@ -244,7 +244,8 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
         new WriteAdmission(context, environment, shard, actors, driver, batcher, requests);
     this.readAdmission =
         new ReadAdmission(context, environment, shard, actors, driver, batcher, requests);
-    this.maintenance = new MaintenanceExecutor(environment, refs, initialState, plan, driver);
+    this.maintenance =
+        new MaintenanceExecutor(environment, refs, initialState, plan, driver, context.getLog());
     this.busy = new BusyReports(environment, shard, driver, actors.publishedTable(), thread);
     actors.reads().open(actors.publishedTable());
     initialState.snapshot().ifPresent(driver::install);
@@ -359,7 +360,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
       case ShardReplica.StepAside m -> maintenance.stepAside();
       case BlankSeen m -> plan.blankSeen(m.node());
       case AskedIfNeeded m -> maintenance.askedIfNeeded(m.node());
-      case DescribeCandidate m -> driver.describeCandidate();
+      case DescribeCandidate m -> maintenance.describeCandidate();
       case ConsiderVote m -> maintenance.consider(m);
       case BeginTerm m when plan.isSteppingAside() -> {}
       case BeginTerm m -> driver.step(new Input.BeginTerm(m.term(), m.transfer()));

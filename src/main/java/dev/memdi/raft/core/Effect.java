@@ -39,7 +39,24 @@ public sealed interface Effect {
   record BecameLeader(long term, long clockOffsetMillis, boolean lossy, long lastIndex)
       implements Effect {}
 
-  record SteppedDown(long term) implements Effect {}
+  record SteppedDown(long term, Cause cause) implements Effect {
+    public enum Cause {
+      TRANSFER("it has handed over"),
+      LATER_TERM("another replica has begun a later term"),
+      NO_MAJORITY("no majority answers"),
+      REMOVED("it is no voter any more");
+
+      private final String text;
+
+      Cause(String text) {
+        this.text = text;
+      }
+
+      public String text() {
+        return text;
+      }
+    }
+  }
 
   /** A message from the leader of the current term arrived. */
   record HeardLeader(NodeId leader) implements Effect {}

@@ -1,6 +1,7 @@
 package dev.memdi.raft.core;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.Effect.SteppedDown.Cause;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Log;
@@ -130,7 +131,7 @@ final class StepBuilder {
   /** Changes the role, in the same or a later term. A leader steps down properly first. */
   void become(long newTerm, Role newRole) {
     if (role instanceof Role.Leader leader && !(newRole instanceof Role.Leader)) {
-      effects.add(new Effect.SteppedDown(term));
+      effects.add(new Effect.SteppedDown(term, cause(leader, newTerm)));
       if (!leader.reads().isEmpty()) {
         effects.add(
             new Effect.DropReads(leader.reads().stream().map(Role.PendingRead::token).toList()));
@@ -141,6 +142,15 @@ final class StepBuilder {
       vote = Optional.empty();
     }
     role = newRole;
+  }
+
+  private Cause cause(Role.Leader leader, long newTerm) {
+    if (newTerm > term) {
+      return leader.transfer().filter(Role.TransferState::told).isPresent()
+          ? Cause.TRANSFER
+          : Cause.LATER_TERM;
+    }
+    return configuration().isVoter(self) ? Cause.NO_MAJORITY : Cause.REMOVED;
   }
 
   /** The progress of {@code peer}, which must be a member. */

@@ -5,6 +5,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Durability;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Seats;
+import dev.memdi.api.Sickness;
 import dev.memdi.cluster.LeaderPreference;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.raft.core.Input;
@@ -57,6 +58,7 @@ public final class MaintenancePlan {
   private LeaderPreference preference = LeaderPreference.SPREAD;
   private long preferredAt = RaftCore.NEVER; // unless a transfer has followed that change
   private long leftSickIn = RaftCore.NEVER; // the last term in which that needed no pause
+  private long heldBackAt = RaftCore.NEVER; // first, since the shard last had a leader
   private final RebalancePause pause = new RebalancePause();
   private final RemovalCheck removals = new RemovalCheck();
 
@@ -146,6 +148,22 @@ public final class MaintenancePlan {
     return view.isSick(self.name());
   }
 
+  /**
+   * Whether this replica lets sound ones campaign first. It campaigns if they elect no leader in
+   * that time, since it may have the only complete log.
+   *
+   * @param ledAt when the shard last had a leader, as far as this replica knows
+   */
+  public boolean holdsBack(RaftCore core, long ledAt, long now) {
+    if (heldBackAt == RaftCore.NEVER || ledAt > heldBackAt) {
+      heldBackAt = now;
+    }
+    return isSick()
+        && !core.isLeader()
+        && core.configuration().voterCount() > 1
+        && now - heldBackAt < 2 * core.parameters().quorumNanos();
+  }
+
   /** From here on, this replica does not want leadership. */
   public void stepAside() {
     steppingAside = true;
@@ -218,6 +236,19 @@ public final class MaintenancePlan {
       return transferLeadership(core, now);
     }
     return isSick() ? leaveSickNode(core, now) : rebalance(core, now);
+  }
+
+  /** Why {@link #transfer} has chosen another leader, as a clause. */
+  public String reasonFor(RaftCore core, NodeId target) {
+    Sickness sickness = view.sick().get(self.name());
+    if (steppingAside) {
+      return "this node stops";
+    } else if (sickness != null) {
+      return "this node is sick: " + sickness.text();
+    } else if (isAvoided(core, self)) {
+      return "this node does not reach all nodes";
+    }
+    return preference.gathersAt(target) ? "that is the primary" : "the leaders are rebalanced";
   }
 
   /**

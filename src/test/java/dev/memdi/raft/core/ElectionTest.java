@@ -345,7 +345,8 @@ class ElectionTest {
     leader.after(1).acknowledged("b");
     leader.tell(new Input.Heartbeat());
     assertThat(leader.core.isLeader()).as("only b and itself are left").isFalse();
-    assertThat(leader.effect(Effect.SteppedDown.class).term()).isEqualTo(1);
+    assertThat(leader.effect(Effect.SteppedDown.class))
+        .isEqualTo(new Effect.SteppedDown(1, Effect.SteppedDown.Cause.NO_MAJORITY));
     assertThat(leader.effects(Effect.Send.class)).isEmpty();
   }
 

@@ -371,7 +371,8 @@ class LeaderReplicationTest {
 
     assertThat(leader.core.isLeader()).isFalse();
     assertThat(leader.core.term()).isEqualTo(9);
-    assertThat(leader.effect(Effect.SteppedDown.class).term()).isEqualTo(1);
+    assertThat(leader.effect(Effect.SteppedDown.class))
+        .isEqualTo(new Effect.SteppedDown(1, Effect.SteppedDown.Cause.LATER_TERM));
   }
 
   @Test

@@ -29,6 +29,15 @@ class TransferTest {
   }
 
   @Test
+  void transferIsTheCauseOfTheStepDownThatFollows() {
+    transferTo("b");
+    leader.tell(new Input.TermSeen(2));
+
+    assertThat(leader.effect(Effect.SteppedDown.class).cause())
+        .isEqualTo(Effect.SteppedDown.Cause.TRANSFER);
+  }
+
+  @Test
   void aTargetIsBroughtUpToDateFirst() {
     leader.propose("x");
     transferTo("b");

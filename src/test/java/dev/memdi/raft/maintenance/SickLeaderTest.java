@@ -90,6 +90,7 @@ class SickLeaderTest {
     areSick(A);
 
     assertThat(plan.transfer(core, now)).contains(new Input.Transfer(B));
+    assertThat(plan.reasonFor(core, B)).isEqualTo("this node is sick: its disk hangs");
     assertThat(plan.transfer(core, now)).as("a second attempt waits").isEmpty();
     assertThat(inTheLongRun()).isPresent();
   }
@@ -140,6 +141,19 @@ class SickLeaderTest {
     assertThat(plan.transfer(core, now)).contains(new Input.Transfer(C));
     areSick(C);
     assertThat(plan.transfer(core, now)).contains(new Input.Transfer(B));
+  }
+
+  @Test
+  void sickReplicaCampaignsOnlyIfTheOthersElectNoLeader() {
+    step(new Input.TermSeen(2));
+    assertThat(plan.holdsBack(core, 0, now)).isFalse();
+
+    areSick(A);
+    long ledAt = now + SECOND;
+    assertThat(plan.holdsBack(core, ledAt, ledAt + SECOND)).isTrue();
+    assertThat(plan.holdsBack(core, ledAt, ledAt + 2 * SECOND)).isTrue();
+    assertThat(plan.holdsBack(core, ledAt, ledAt + 3 * SECOND)).isFalse();
+    assertThat(plan.holdsBack(core, ledAt + 4 * SECOND, ledAt + 5 * SECOND)).as("again").isTrue();
   }
 
   @Test
