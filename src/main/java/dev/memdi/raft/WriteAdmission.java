@@ -1,11 +1,14 @@
 package dev.memdi.raft;
 
 import dev.memdi.api.Answers;
+import dev.memdi.api.Burst;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.PopReceipt;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.raft.RejectedBurst.Reason;
@@ -13,6 +16,7 @@ import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.RequestCounter;
 import dev.memdi.raft.request.SeenBursts;
+import dev.memdi.store.BurstDryRun;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.Store;
 import dev.memdi.store.capacity.ShardPressure;
@@ -38,6 +42,9 @@ final class WriteAdmission {
   /** The disks get that long for a large entry, after it has arrived: 20 MB/s. */
   private static final long NANOS_PER_STORED_BYTE = 50;
 
+  private static final int MIN_DRY_RUN = 1 << 10;
+  private static final int MAX_DRY_RUN = 8 << 20;
+
   private static final long QUEUED = -1;
 
   /** A write that waits for eviction, or for the store to apply the index {@code awaited}. */
@@ -60,6 +67,7 @@ final class WriteAdmission {
   private long largeMovedAt; // when large entries were last in transit, or absent
   private long lastCopy; // no earlier than the index of the last copy, or QUEUED
   private boolean readmitting;
+  private boolean mayOmit; // all nodes can read such a log
   private boolean isRecovering; // until the first write: the node may be fuller than it has counted
   private boolean evicted; // whether the policy did so at the last heartbeat
 
@@ -106,12 +114,12 @@ final class WriteAdmission {
         && !isRecovering
         && !eviction.policy().evicts()
         && table.appliedIndex() >= awaited) {
-      admit(markIfNearlyFull(markIfFull(write)));
+      admit(markIfNearlyFull(markIfFull(write, awaited)));
       return;
     }
     long now = environment.clock().nanos();
     if (BurstContent.of(write.burst()) == BurstContent.COORDINATION) {
-      admit(marked(write, eviction.admission(0, now)));
+      admit(marked(write, eviction.admission(0, now), awaited));
     } else if (!delayed.isEmpty()
         && (memory.delayed.bytes() + bytes > environment.raft().pendingBytes()
             || !memory.canDelay(bytes)
@@ -198,14 +206,14 @@ final class WriteAdmission {
         admission = Admission.WAIT;
         break;
       }
-      delayed.remove();
+      long awaited = delayed.remove().awaited;
       memory.delayed.set(memory.delayed.bytes() - MemoryAccount.sizeOf(bytes));
       isRecovering &= !batcher.takesWrites();
       if (lacksMemory) { // before its edge times out, with an unknown outcome
         movedAt = now;
         rejectAsBusy(write);
       } else {
-        admit(marked(write, admission));
+        admit(marked(write, admission, awaited));
       }
     }
 
@@ -234,11 +242,11 @@ final class WriteAdmission {
   }
 
   /** Eviction frees no disk soon enough, and no memory for a copy, so these are still refused. */
-  private Replicator.Write marked(Replicator.Write write, Admission admission) {
+  private Replicator.Write marked(Replicator.Write write, Admission admission, long awaited) {
     return admission == Admission.CHECK_ROOM
             || (shard < Keyspaces.SYSTEM_SHARD
                 && environment.memory().room(shard) != WriteBounds.Room.FREE)
-        ? markIfNearlyFull(markIfFull(write))
+        ? markIfNearlyFull(markIfFull(write, awaited))
         : markIfNearlyFull(write);
   }
 
@@ -312,16 +320,18 @@ final class WriteAdmission {
             && environment.memory().roomWithoutEviction(shard) != WriteBounds.Room.FREE);
   }
 
-  private Replicator.Write markIfFull(Replicator.Write asked) {
+  private Replicator.Write markIfFull(Replicator.Write asked, long awaited) {
     // operators need the catalog to gain capacity: to add a node, or to move or drop data
     WriteBounds.Room room =
         shard < Keyspaces.SYSTEM_SHARD
             ? environment.memory().roomWithoutEviction(shard)
             : WriteBounds.Room.FREE;
     if (room != WriteBounds.Room.FREE) {
-      return markFull(room, asked);
+      return markFull(room, asked, awaited);
     }
-    return environment.use().isFull() ? markFull(WriteBounds.Room.OVER_QUOTA, asked) : asked;
+    return environment.use().isFull()
+        ? markFull(WriteBounds.Room.OVER_QUOTA, asked, awaited)
+        : asked;
   }
 
   /** A large burst is not worth the copy: it brings its data, and has no short commands. */
@@ -342,12 +352,30 @@ final class WriteAdmission {
    * entry in the log, so that every replica does the same. The result is not known before, so
    * {@code ack=leader} does not apply.
    */
-  private static Replicator.Write markFull(WriteBounds.Room room, Replicator.Write asked) {
+  private Replicator.Write markFull(WriteBounds.Room room, Replicator.Write asked, long awaited) {
+    Burst burst = BurstEncoder.without(room, asked.burst());
+    PublishedTable.View view = isWorthDryRun(burst) ? table.lookAgainSoon() : null;
+    if (view != null && awaited > 0 && view.appliedIndex() >= awaited) {
+      long shardTime = driver.core().shardTime(environment.clock().nanos());
+      burst = BurstDryRun.withoutRefused(burst, view, shardTime);
+    }
     return new Replicator.Write(
-        asked.number(),
-        BurstEncoder.without(room, asked.burst()),
-        List.of(),
-        asked.replyTo(),
-        asked.rejectTo());
+        asked.number(), burst, List.of(), asked.replyTo(), asked.rejectTo());
+  }
+
+  /** A dry run copies the burst's values on the event loop, and without a reservation. */
+  private boolean isWorthDryRun(Burst burst) {
+    int bytes = burst.bytes().length();
+    return mayOmit
+        && bytes >= MIN_DRY_RUN
+        && bytes <= MAX_DRY_RUN
+        && !memory.isHuge(bytes)
+        && BurstContent.of(burst) == BurstContent.PLAIN;
+  }
+
+  void viewChanged(ClusterView view) {
+    mayOmit =
+        Feature.OMITTED_WRITES.isIn(
+            view.nodes().stream().mapToInt(ClusterView.Node::level).min().orElse(0));
   }
 }

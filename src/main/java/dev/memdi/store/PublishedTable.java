@@ -45,7 +45,7 @@ public final class PublishedTable {
   private static final int CHANGES_FOR_COORDINATOR = 8;
 
   /** The {@link LoopBudget} of direct reads. Longer ones go to the store. */
-  private static final long DIRECT_WORK = 5_000;
+  static final long DIRECT_WORK = 5_000;
 
   private static final Result MISSING = new Result.Missing();
   private static final OrderedCells NO_ELEMENTS = new BPlusTree().view();
@@ -109,6 +109,14 @@ public final class PublishedTable {
 
     public long appliedIndex() {
       return appliedIndex;
+    }
+
+    /** Whether a write would meet its keys as they are here: none is locked or has expired. */
+    boolean decides(Operation.Write write, long shardTime) {
+      return (lock == null || !lock.blocks(write))
+          && write.keys().stream()
+              .map(key -> table.keys().get(key.bytes().array()))
+              .noneMatch(stored -> stored != null && stored.nextDeadline() <= shardTime);
     }
 
     /** Whether nothing is frozen or paused, and an entry has reached that deadline. */

@@ -213,7 +213,7 @@ public final class StateMachine implements WaitedKeys.Source {
                 client.floor(),
                 client.sequence(),
                 stamp,
-                () -> execute(client, index, outcomes));
+                () -> client.complete(execute(client, index, outcomes)));
         outcomes.answered(burst, client.sequence(), outcome);
       }
       case LoggedCommand.Expire(long untilMillis) -> {

@@ -231,6 +231,12 @@ final class Cluster {
     run(machine, id, parts(machine, id));
   }
 
+  /** Lets a running node announce another feature level. */
+  void setLevel(SimNode machine, int level) {
+    levels.put(life(machine).orElseThrow().id(), level);
+    spread();
+  }
+
   private NodeParts parts(SimNode machine, NodeId id) {
     String name = id.name();
     String address = machine.address().host().get() + ":" + machine.address().port().get();

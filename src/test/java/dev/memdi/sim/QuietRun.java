@@ -65,7 +65,7 @@ final class QuietRun implements AutoCloseable {
     result(ask(leader, TransactionClients.script("return 0", List.of(), "")));
   }
 
-  private RaftCore leading() {
+  RaftCore leading() {
     for (var replica : watchers.of(0)) {
       if (replica.core().isLeader()) {
         return replica.core();

@@ -9,6 +9,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates over the commands of a {@link Burst}, in order. Throws {@link MalformedBytesException}
@@ -167,7 +168,10 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
           case BurstEncoder.EVICT -> readEvict();
           default -> {
             sequence += in.takeSigned();
-            Operation.Write write = OperationCodec.readWrite(in);
+            int tag = in.takeByte();
+            Omission omission = takeOmission(tag);
+            Operation.Write write =
+                omission == null ? OperationCodec.takeWrite(tag, in) : OperationCodec.readWrite(in);
             long allowance =
                 Allowance.ofExponent(whole ? (int) in.takeUpTo(62, "an allowance") : 0);
             yield new LoggedCommand.Client(
@@ -178,7 +182,8 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
                 bounds,
                 whole,
                 allowance,
-                ControlCodec.decode(write));
+                ControlCodec.decode(write),
+                omission);
           }
         };
     left -= command.indices();
@@ -189,6 +194,14 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
       in.expectEnd();
     }
     return command;
+  }
+
+  private @Nullable Omission takeOmission(int tag) {
+    if (tag == OperationCodec.OMITTED_STEPS) {
+      return new Omission.Steps(
+          in.takeList("positions", () -> (int) in.takeUpTo(Integer.MAX_VALUE, "a position")));
+    }
+    return tag == OperationCodec.OMITTED ? new Omission.Whole() : null;
   }
 
   private LoggedCommand readEvict() {

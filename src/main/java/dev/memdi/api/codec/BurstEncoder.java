@@ -6,8 +6,10 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.WriteBounds;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes writes from one edge to one shard as a {@link Burst}. {@link #build} empties the encoder,
@@ -30,8 +32,9 @@ import java.util.function.Supplier;
  * that of an operation.
  *
  * <p>While the memory for data is full, a leader turns BOUNDED into FULL; into OVER_QUOTA while the
- * quota of the keyspace is used up, or DISK_FULL while an engine's disk is full. Versions of memdi
- * that do not know a kind can't read a log that contains it.
+ * quota of the keyspace is used up, or DISK_FULL while an engine's disk is full. In such a burst,
+ * an {@link Omission} may precede a write. Versions of memdi that do not know a kind or a tag can't
+ * read a log that contains it.
  */
 public final class BurstEncoder {
   static final int VERSION = 1;
@@ -90,7 +93,19 @@ public final class BurstEncoder {
 
   /** Only a burst of version 2 has the allowance. */
   public void add(long sequence, Operation.Write write, long allowance) {
+    add(sequence, write, allowance, null);
+  }
+
+  private void add(
+      long sequence, Operation.Write write, long allowance, @Nullable Omission omission) {
     out.putSigned(sequence - previous);
+    if (omission instanceof Omission.Steps(List<Integer> positions)) {
+      out.putByte(OperationCodec.OMITTED_STEPS);
+      out.putVarint(positions.size());
+      positions.forEach(out::putVarint);
+    } else if (omission != null) {
+      out.putByte(OperationCodec.OMITTED);
+    }
     OperationCodec.writeWrite(write, out);
     if (whole) {
       out.putByte(Allowance.exponent(allowance));
@@ -158,6 +173,17 @@ public final class BurstEncoder {
       own.add(sequence, write, allowance);
       return new Burst(own.count, own.out.toBytes());
     };
+  }
+
+  /** Encodes writes that were decoded from one burst. */
+  public static Burst again(List<LoggedCommand.Client> writes) {
+    LoggedCommand.Client first = writes.getFirst();
+    BurstEncoder encoder = new BurstEncoder(first.incarnation(), first.bounds());
+    if (first.whole()) {
+      encoder.markWhole();
+    }
+    writes.forEach(it -> encoder.add(it.sequence(), it.write(), it.allowance(), it.omission()));
+    return encoder.build(first.floor());
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.memdi.api.codec;
 
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.WriteBounds;
 import java.util.Map;
@@ -22,6 +23,7 @@ public sealed interface LoggedCommand {
    * @param sequence the number that the edge gave to the write
    * @param whole whether one of memdi's own limits refuses all steps of the write, and not just one
    * @param allowance see {@link Allowance}
+   * @param omission what {@code write} lacks of the write that the edge has sent
    */
   record Client(
       long incarnation,
@@ -31,12 +33,23 @@ public sealed interface LoggedCommand {
       WriteBounds bounds,
       boolean whole,
       long allowance,
-      @Nullable ControlRequest control)
+      @Nullable ControlRequest control,
+      @Nullable Omission omission)
       implements LoggedCommand {
     /** Creates a write of a burst of version 1. */
     public Client(
         long incarnation, long floor, long sequence, Operation.Write write, WriteBounds bounds) {
-      this(incarnation, floor, sequence, write, bounds, false, Allowance.ANY, null);
+      this(incarnation, floor, sequence, write, bounds, false, Allowance.ANY, null, null);
+    }
+
+    public Client reducedTo(Operation.Write rest, Omission refused) {
+      return new Client(
+          incarnation, floor, sequence, rest, bounds, whole, allowance, null, refused);
+    }
+
+    /** The outcome for the edge, given that of {@link #write}. */
+    public Outcome complete(Outcome outcome) {
+      return omission == null ? outcome : omission.complete(outcome, bounds.lackOfRoom());
     }
   }
 

@@ -34,6 +34,8 @@ public final class OperationCodec {
   static final int EXEC = 8;
   static final int COORDINATION = 9;
   private static final int SET_RUN = 10;
+  static final int OMITTED = 11; // only in bursts, like the next one
+  static final int OMITTED_STEPS = 12;
 
   private OperationCodec() {}
 
@@ -152,7 +154,7 @@ public final class OperationCodec {
     }
   }
 
-  private static Operation.Write takeWrite(int tag, ByteReader in) {
+  static Operation.Write takeWrite(int tag, ByteReader in) {
     return switch (tag) {
       case SET_MANY -> new SetMany(in.takeList("sets", () -> SetCodec.read(in)));
       case SET_RUN -> in.takeRun();

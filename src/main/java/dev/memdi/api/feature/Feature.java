@@ -38,6 +38,8 @@ public enum Feature {
 
   /** Commands and scripts may leave their keys untouched, and effects carry the uses of keys. */
   KEY_USES(12),
+  /** A leader leaves out of its log what it refuses for lack of room. */
+  OMITTED_WRITES(12),
   /** Nodes tell each other their health, and a sick primary is replaced. */
   NODE_HEALTH(12);
 

@@ -6,6 +6,7 @@ import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.api.codec.LoggedCommand;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -30,15 +31,9 @@ public final class HeldWrites {
 
   public void add(LoggedCommand.Client write, ActorRef<Answers> requester) {
     if (bytes < MAX_BYTES) {
-      BurstEncoder encoder = new BurstEncoder(write.incarnation(), write.bounds());
-      if (write.whole()) {
-        encoder.markWhole();
-      }
-      encoder.add(write.sequence(), write.write(), write.allowance());
-      bytes += encoder.sizeInBytes();
-      held.put(
-          new HeldNumber(write.incarnation(), write.sequence()),
-          new Held(encoder.build(write.floor()), requester));
+      Burst burst = BurstEncoder.again(List.of(write));
+      bytes += burst.bytes().length();
+      held.put(new HeldNumber(write.incarnation(), write.sequence()), new Held(burst, requester));
     }
   }
 

@@ -53,7 +53,7 @@ class HeldWritesTest {
   void transactionKeepsItsRulesAndItsAllowance() {
     var whole =
         new LoggedCommand.Client(
-            1, 3, 7, write(7, Bytes.EMPTY).write(), BOUNDS, true, 1 << 20, null);
+            1, 3, 7, write(7, Bytes.EMPTY).write(), BOUNDS, true, 1 << 20, null, null);
     held.add(whole, edge);
 
     assertThat(new BurstDecoder(propose().getFirst()).next()).isEqualTo(whole);
