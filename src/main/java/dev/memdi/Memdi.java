@@ -51,6 +51,7 @@ import dev.memdi.node.startup.NodeAccess;
 import dev.memdi.node.startup.NodeConfig;
 import dev.memdi.node.startup.PekkoVersion;
 import dev.memdi.node.storage.DataClaim;
+import dev.memdi.node.storage.LogReserve;
 import dev.memdi.node.storage.StorageCheck;
 import dev.memdi.node.storage.StoredKeyspaces;
 import dev.memdi.pubsub.Channels;
@@ -162,6 +163,7 @@ public final class Memdi implements Extension {
     DiskGuard.start(system, live, board, engines, meters);
     StorageCheck.Found onDisk =
         StorageCheck.run(system, settings, stored, board.findings(), engines::deleteUnused);
+    LogReserve.start(system, settings.node(), memory);
     Tls.of(system).report(meters, board.findings());
     board.findings().watch(EdgeFindings.of(system)::current);
     NodeGuardian.Sessions parts =

@@ -219,8 +219,11 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
         });
     out.putList(report.inEngine(), shard -> out.putVarint(shard));
     out.putBoolean(report.diskIsFull());
-    if (loan.borrowed() > 0) {
+    if (loan.borrowed() > 0 || report.logIsFull()) {
       out.putVarint(loan.borrowed());
+    }
+    if (report.logIsFull()) {
+      out.putBoolean(true);
     }
   }
 
@@ -237,7 +240,8 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
             in.remaining() > 0 ? in.takeVarint() : 0,
             Objects.requireNonNullElse(bytes.remove(LOAN_EXCESS), 0L),
             Objects.requireNonNullElse(bytes.remove(LOAN_BLOCKED), 0L));
-    return new SpaceReport(bytes, new TreeSet<>(inEngine), diskIsFull, loan);
+    boolean logIsFull = in.remaining() > 0 && in.takeBoolean();
+    return new SpaceReport(bytes, new TreeSet<>(inEngine), diskIsFull, loan, logIsFull);
   }
 
   private static int readShard(ByteReader in) {

@@ -60,6 +60,7 @@ final class FullNodes {
     boolean hasEnded = own.equals(SpaceReport.NONE) && !lastReport.equals(SpaceReport.NONE);
     if (hasEnded
         || own.diskIsFull() != lastReport.diskIsFull()
+        || own.logIsFull() != lastReport.logIsFull()
         || own.loan().borrowed() != lastReport.loan().borrowed()) {
       report(own, view);
     }

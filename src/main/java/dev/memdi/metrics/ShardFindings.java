@@ -105,8 +105,8 @@ final class ShardFindings {
         Finding.Kind.MEMORY_FULL, "memory is full on %s, so writes that add data are refused");
     disk.report(
         Finding.Kind.DISK_FULL,
-        "the disk is full on %s, so writes that add data to a storage engine are refused; delete"
-            + " keys, or add disk space or a node");
+        "the disk is full on %s, so writes that add data are refused; add disk space, or with"
+            + " a storage engine delete keys or add a node");
     return findings;
   }
 

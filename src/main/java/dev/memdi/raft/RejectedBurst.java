@@ -19,5 +19,8 @@ public record RejectedBurst(int shard, long burst, Reason reason) implements Rem
 
     /** The keyspace has taken as many writes as it may in this second. */
     record OverRate() implements Reason {}
+
+    /** The disks keep their last space for elections. */
+    record LogFull() implements Reason {}
   }
 }

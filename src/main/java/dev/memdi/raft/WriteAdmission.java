@@ -47,6 +47,12 @@ final class WriteAdmission {
 
   private static final long QUEUED = -1;
 
+  /** Beside full disks, only a burst up to this size may be worth an entry: it may delete keys. */
+  private static final int SMALL_BURST = 4 << 10;
+
+  /** About the bytes that the journal adds to a burst. */
+  private static final int LOGGED_BYTES = 256;
+
   /** A write that waits for eviction, or for the store to apply the index {@code awaited}. */
   private record Delayed(Replicator.Write write, long since, long awaited) {}
 
@@ -96,6 +102,7 @@ final class WriteAdmission {
             environment.use(),
             () -> store.tell(new Store.ReviewEviction()));
     table.evictOn(eviction);
+    environment.memory().share(shard).logged(shard < Keyspaces.SYSTEM_SHARD && environment.log().isPresent());
     environment.listener().counting(shard, requests);
     environment.listener().limitedBy(shard, environment.use());
   }
@@ -279,6 +286,8 @@ final class WriteAdmission {
     BurstContent content = BurstContent.of(write.burst());
     if (!batcher.takesWrites()) {
       write.rejectTo().tell(batcher.rejection(write.number()));
+    } else if (environment.memory().lacksLog(shard) && !fitsReserve(write, content)) {
+      write.rejectTo().tell(new RejectedBurst(shard, write.number(), new Reason.LogFull()));
     } else if (content != BurstContent.COORDINATION // its requests were counted
         && environment.use().limitsRate()
         && !PopReceipt.isAloneIn(write.burst())
@@ -295,6 +304,22 @@ final class WriteAdmission {
     } else {
       rejectAsBusy(write);
     }
+  }
+
+  /**
+   * Even a write that its store refuses takes space in the log, and elections need the last of it.
+   * A coordinator's messages always pass, since they release locks.
+   */
+  private boolean fitsReserve(Replicator.Write write, BurstContent content) {
+    int bytes = write.burst().bytes().length();
+    return switch (content) {
+      case PLAIN -> bytes <= SMALL_BURST && environment.memory().takeLogAllowance(bytes + LOGGED_BYTES);
+      case EXECS -> environment.memory().takeLogAllowance(0);
+      case COORDINATION -> {
+        var _ = environment.memory().takeLogAllowance(bytes + LOGGED_BYTES);
+        yield true;
+      }
+    };
   }
 
   /** Empty answers tell the edge that the queue moves, though it may hold only others' writes. */

@@ -397,6 +397,8 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
                   rejected.burst(), new Refusal.Busy("the queue of shard " + shard + "'s leader"));
       case RejectedBurst.Reason.OverRate over ->
           core.requests().busy(rejected.burst(), Refusal.Busy.RATE);
+      case RejectedBurst.Reason.LogFull _ ->
+          core.requests().busy(rejected.burst(), Refusal.Busy.DISK_FULL);
     }
   }
 

@@ -161,8 +161,14 @@ class AdministratorSerializerTest {
         "016100000000000000010400b4010100feffffff07c801ffffffff070a01010109");
   }
 
+  @Example
+  void reportSaysThatTheLogIsFull() {
+    var report = new SpaceReport(Map.of(), Set.of(), false, SpaceReport.Loan.NONE, true);
+    roundtrip(new Administrator.Full(new NodeId("a", 1), report));
+  }
+
   private static void assertBytes(SpaceReport.Loan loan, String hex) {
-    var report = new SpaceReport(Map.of(0, 90L, 1, 0L), Set.of(1), true, loan);
+    var report = new SpaceReport(Map.of(0, 90L, 1, 0L), Set.of(1), true, loan, false);
     var message = new Administrator.Full(new NodeId("a", 1), report);
 
     assertThat(HexFormat.of().formatHex(serializer(message).toBinary(message))).isEqualTo(hex);

@@ -270,6 +270,31 @@ class ReplicatorTest {
         .doesNotContain(burst);
   }
 
+  @Test
+  void leaderWithAFullDiskLogsOnlyAFewSmallWritesUntilItHasSpace() {
+    LoneReplicator replicator = replicator(ALONE);
+    replicator.lead();
+    StateMachines.publishApplied(replicator.table, 1);
+    replicator.memory.viewChanged(ClusterView.EMPTY);
+    replicator.memory.share(0).heldBy(true, _ -> false);
+    replicator.memory.share(0).logged(true);
+    replicator.memory.logIsFull(true, 500);
+    var full = new RejectedBurst.Reason.LogFull();
+
+    assertThat(only(RejectedBurst.class, replicator.tell(replicator.write(1, 5000))))
+        .containsExactly(new RejectedBurst(0, 1, full));
+    Replicator.Write small = replicator.write(2, 100);
+    assertThat(appliedBursts(replicator.tell(small)))
+        .containsExactly(BurstEncoder.without(WriteBounds.Room.DISK_FULL, small.burst()));
+    StateMachines.publishApplied(replicator.table, 2);
+    assertThat(only(RejectedBurst.class, replicator.tell(replicator.write(3, 100))))
+        .containsExactly(new RejectedBurst(0, 3, full));
+
+    replicator.memory.logIsFull(false, 500);
+    Replicator.Write later = replicator.write(4, 100);
+    assertThat(appliedBursts(replicator.tell(later))).containsExactly(later.burst());
+  }
+
   /** Each edge reserves memory for one copy at a time, but knows nothing of the other edges. */
   @Test
   void nearlyFullLeaderJudgesACopyOnlyAfterItHasAppliedTheLastOne() {

@@ -12,9 +12,10 @@ import java.util.TreeSet;
  * @param heap the bytes of each shard in its heap while that is full; otherwise empty
  * @param inEngine the shards that it keeps in a storage engine. Only its disk limits these, and
  *     only its heap limits the others
+ * @param logIsFull whether its journal has only its reserve left
  */
 public record SpaceReport(
-    Map<Integer, Long> heap, Set<Integer> inEngine, boolean diskIsFull, Loan loan) {
+    Map<Integer, Long> heap, Set<Integer> inEngine, boolean diskIsFull, Loan loan, boolean logIsFull) {
   /** A node that has free capacity, and has lent nothing. */
   public static final SpaceReport NONE = new SpaceReport(Map.of(), Set.of(), false);
 
@@ -36,7 +37,7 @@ public record SpaceReport(
   }
 
   public SpaceReport(Map<Integer, Long> heap, Set<Integer> inEngine, boolean diskIsFull) {
-    this(heap, inEngine, diskIsFull, Loan.NONE);
+    this(heap, inEngine, diskIsFull, Loan.NONE, false);
   }
 
   public boolean heapIsFull() {

@@ -41,7 +41,7 @@ public final class FileDisk implements Disk {
   private static final Pattern OWN =
       Pattern.compile(
           "(journal|snapshot|engine|damaged)-.*|search-(scratch|oversized)|lock|had-(users|secret)"
-              + "|access|cluster-secret|(catalog(-generation)?|identity|cursors|memdi\\.properties"
+              + "|reserve|access|cluster-secret|(catalog(-generation)?|identity|cursors|memdi\\.properties"
               + "|(leaderless-keyspaces|plugin-directories)\\.txt)(\\.new)?");
 
   /** Not listed as a file. */

@@ -15,6 +15,7 @@ final class ReplicaCodec {
   private static final int NOT_LEADER = 1;
   private static final int BUSY = 2;
   private static final int OVER_RATE = 3;
+  private static final int LOG_FULL = 4;
 
   private ReplicaCodec() {}
 
@@ -37,6 +38,7 @@ final class ReplicaCodec {
       }
       case Reason.Busy() -> out.putByte(BUSY);
       case Reason.OverRate() -> out.putByte(OVER_RATE);
+      case Reason.LogFull() -> out.putByte(LOG_FULL);
     }
   }
 
@@ -51,6 +53,7 @@ final class ReplicaCodec {
       case NOT_LEADER -> new Reason.NotLeader(in.takeOptional(() -> PeerCodec.read(in)));
       case BUSY -> new Reason.Busy();
       case OVER_RATE -> new Reason.OverRate();
+      case LOG_FULL -> new Reason.LogFull();
       default -> throw new MalformedBytesException("no reason has the tag " + tag);
     };
   }

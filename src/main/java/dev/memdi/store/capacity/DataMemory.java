@@ -5,6 +5,7 @@ import dev.memdi.api.FillPolicy;
 import dev.memdi.api.FillPolicy.Neighbour;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.api.resharding.SpaceReport;
 import dev.memdi.store.search.IndexMemory;
@@ -51,6 +52,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     private volatile boolean here;
     private volatile boolean isStandby;
     private volatile boolean isRetired;
+    private volatile boolean isLogged;
     private volatile Predicate<String> holders = _ -> false;
     private volatile @Nullable ReplicaStores stores;
     private volatile @Nullable ShardGeneration keyspace; // known once it has had an index
@@ -109,6 +111,11 @@ public final class DataMemory implements IndexMemory.NodeHeap {
       }
     }
 
+    /** Whether the shard's writes go to the journal. */
+    public void logged(boolean now) {
+      isLogged = now;
+    }
+
     public void retired(boolean now) {
       isRetired = now;
     }
@@ -159,7 +166,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     }
   }
 
-  private record Limit(String node, long bytes) {}
+  private record Limit(String node, long bytes, boolean isReachable) {}
 
   private final long limit;
   private final AtomicLong used = new AtomicLong();
@@ -173,6 +180,9 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   private volatile List<Limit> limits = List.of();
   private volatile Map<String, SpaceReport> reported = Map.of();
   private volatile boolean diskFullHere;
+  private volatile boolean logFullHere;
+  private volatile boolean sharesFullLogs; // whether all nodes can read such reports and refusals
+  private final AtomicLong logAllowance = new AtomicLong();
   private volatile boolean othersAreFull;
   private volatile long lendable;
   private volatile LongSupplier loanLimit = () -> 0;
@@ -283,9 +293,10 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   public void viewChanged(ClusterView view) {
     limits =
         view.holders().nodes().stream()
-            .map(node -> new Limit(node.id().name(), node.memory()))
+            .map(node -> new Limit(node.id().name(), node.memory(), node.reachable()))
             .toList();
     smallest = limits.stream().mapToLong(Limit::bytes).reduce(limit, Math::min);
+    sharesFullLogs = view.nodes().stream().allMatch(it -> Feature.NODE_HEALTH.isIn(it.level()));
   }
 
   /** Records whether the engines' disk has only its reserve left. One thread at a time calls it. */
@@ -294,6 +305,40 @@ public final class DataMemory implements IndexMemory.NodeHeap {
       diskFullHere = isFull;
       listener.run();
     }
+  }
+
+  /**
+   * Records whether the journal has only its reserve left. One thread at a time calls it.
+   *
+   * @param allowance the part of that reserve that the leaders on this node may give to clients
+   */
+  public void logIsFull(boolean isFull, long allowance) {
+    logAllowance.set(allowance);
+    logFullHere = isFull;
+    listener.run();
+  }
+
+  /** Takes that many bytes from the allowance; false if it is used up. */
+  public boolean takeLogAllowance(long bytes) {
+    return logAllowance.addAndGet(-bytes) > 0;
+  }
+
+  /**
+   * Whether the shard's majority needs a journal that has only its reserve left. Fewer full nodes
+   * limit nothing: their logs fail, and the others carry on.
+   */
+  public boolean lacksLog(int shard) {
+    Share share = sharesFullLogs && (logFullHere || othersAreFull) ? shares.get(shard) : null;
+    if (share == null || !share.isLogged) {
+      return false;
+    }
+    List<Limit> holders =
+        limits.stream().filter(it -> it.isReachable && share.holders.test(it.node)).toList();
+    long full =
+        holders.stream()
+            .filter(it -> reported.getOrDefault(it.node, SpaceReport.NONE).logIsFull())
+            .count();
+    return 2 * (full + (logFullHere ? 1 : 0)) >= Math.max(1, holders.size());
   }
 
   /** Runs {@code changed} on any thread when the heap or the disk gets full or free. */
@@ -306,8 +351,9 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     boolean awaitsLoan = awaitsLoan();
     boolean heapIsFull = awaitsLoan || isFullHere() || (isNearlyFull(used.get()) && actsEarly());
     boolean diskIsFull = diskFullHere;
+    boolean logIsFull = logFullHere && sharesFullLogs;
     long borrowed = borrowedHere();
-    if (!heapIsFull && !diskIsFull && borrowed == 0) {
+    if (!heapIsFull && !diskIsFull && !logIsFull && borrowed == 0) {
       return SpaceReport.NONE;
     }
     Map<Integer, Long> bytes = new TreeMap<>();
@@ -320,7 +366,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     });
     long excess = heapIsFull ? Math.max(0, standby.get() - lendable) : 0;
     var loan = new SpaceReport.Loan(borrowed, excess, awaitsLoan ? limit : 0);
-    return new SpaceReport(heapIsFull ? bytes : Map.of(), inEngine, diskIsFull, loan);
+    return new SpaceReport(heapIsFull ? bytes : Map.of(), inEngine, diskIsFull, loan, logIsFull);
   }
 
   /** Records the latest {@linkplain #shortage reports} of the other nodes that are full. */
@@ -336,6 +382,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     SpaceReport.Loan loan = report.loan();
     long held = report.heap().values().stream().reduce(loan.excess() + loan.blocked(), Long::sum);
     return !report.diskIsFull()
+        && !report.logIsFull()
         && limits.stream()
             .anyMatch(it ->
                 it.node().equals(node)
@@ -459,6 +506,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     return used.get() + reserved.get() >= min
         || limitsIndexed
         || diskFullHere
+        || logFullHere
         || othersAreFull
         || exceedsLoan();
   }
@@ -514,7 +562,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     if (share == null || !share.here) {
       return false;
     } else if (lack == Room.DISK_FULL) {
-      return share.isInEngine() && diskFullHere;
+      return (share.isInEngine() && diskFullHere) || (logFullHere && lacksLog(shard));
     }
     long needed = used.get() + (share.isStandby ? 0 : reserved.get());
     double maxFill = share.maxFill(share.isInEngine());
@@ -535,7 +583,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
       boolean inEngine = isInEngine(shard, share, report);
       if (share.holders.test(node.node())
           && (lack == Room.DISK_FULL
-              ? inEngine && report.diskIsFull()
+              ? (inEngine && report.diskIsFull()) || (report.logIsFull() && lacksLog(shard))
               : lack == Room.FULL && isHeapFull(node, report, share.maxFill(inEngine)))) {
         full.add(node.node());
       }

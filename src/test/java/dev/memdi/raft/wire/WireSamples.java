@@ -153,6 +153,7 @@ final class WireSamples {
         "no-leader", new RejectedBurst(3, 9, new RejectedBurst.Reason.NotLeader(Optional.empty())));
     samples.put("busy", new RejectedBurst(3, 10, new RejectedBurst.Reason.Busy()));
     samples.put("over-rate", new RejectedBurst(3, 10, new RejectedBurst.Reason.OverRate()));
+    samples.put("log-full", new RejectedBurst(3, 10, new RejectedBurst.Reason.LogFull()));
   }
 
   private void bootstrap() {

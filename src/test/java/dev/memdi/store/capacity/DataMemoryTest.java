@@ -66,6 +66,28 @@ class DataMemoryTest {
     return memory.room(shard) == Room.FULL;
   }
 
+  @Test
+  void fullLogsLimitAShardOnDiskOnlyIfItsMajorityNeedsOneOfThem() {
+    nodesWith(100, 100, 100);
+    shard(0, 1, "n0", "n1", "n2").logged(true);
+    shard(1, 1, "n0", "n1", "n2");
+    memory.logIsFull(true, 0);
+    assertThat(memory.room(0)).isEqualTo(Room.FREE);
+
+    SpaceReport full = memory.shortage();
+    memory.reported(Map.of("n1", full));
+    assertThat(memory.room(0)).isEqualTo(Room.DISK_FULL);
+    assertThat(memory.room(1)).as("without a log").isEqualTo(Room.FREE);
+
+    memory.logIsFull(false, 0);
+    assertThat(memory.room(0)).isEqualTo(Room.FREE);
+    memory.reported(Map.of("n1", full, "n2", full));
+    assertThat(memory.nodesThatLack(Room.DISK_FULL, 0)).containsExactly("n1", "n2");
+
+    nodesWith(100, 100);
+    assertThat(memory.lacksLog(0)).as("without n2").isTrue();
+  }
+
   private void borrow() {
     memory.lend(78, () -> 78, () -> false);
     shard(0, 90, "n0", "n1");
@@ -85,12 +107,12 @@ class DataMemoryTest {
     nodesWith(100, 100);
     borrow();
     memory.reported(
-        Map.of("n1", new SpaceReport(Map.of(0, 90L, 1, 0L), Set.of(), false, new Loan(60, 0, 0))));
+        Map.of("n1", new SpaceReport(Map.of(0, 90L, 1, 0L), Set.of(), false, new Loan(60, 0, 0), false)));
     assertThat(memory.fill(0)).isEqualTo(0.9);
     assertThat(memory.mayBeFull()).isFalse();
 
     Map<Integer, Long> full = Map.of(0, 90L, 1, 0L);
-    memory.reported(Map.of("n1", new SpaceReport(full, Set.of(), false, new Loan(60, 0, 100))));
+    memory.reported(Map.of("n1", new SpaceReport(full, Set.of(), false, new Loan(60, 0, 100), false)));
     assertThat(memory.fill(0)).isEqualTo(0.9);
     assertThat(isFull(0)).isTrue();
   }
@@ -101,12 +123,12 @@ class DataMemoryTest {
     shard(0, 0, "n1").standsBy(true);
     shard(1, 45, "n0", "n1");
     memory.reported(
-        Map.of("n1", new SpaceReport(Map.of(0, 90L, 1, 0L), Set.of(), false, new Loan(60, 0, 0))));
+        Map.of("n1", new SpaceReport(Map.of(0, 90L, 1, 0L), Set.of(), false, new Loan(60, 0, 0), false)));
     assertThat(memory.fill(1)).isEqualTo(0.45);
 
     memory.reported(
         Map.of(
-            "n1", new SpaceReport(Map.of(1, 45L, 2, 43L), Set.of(), false, new Loan(78, 12, 0))));
+            "n1", new SpaceReport(Map.of(1, 45L, 2, 43L), Set.of(), false, new Loan(78, 12, 0), false)));
     assertThat(isFull(1)).isTrue();
   }
 
