@@ -2258,7 +2258,7 @@ paths:
         - $ref: '#/components/parameters/timeout'
       responses:
         '200':
-          description: Each shard of the node has a majority of ready replicas elsewhere
+          description: Each shard of the node has a majority of sound, caught-up replicas elsewhere
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Health'}

@@ -150,6 +150,10 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
   /** {@code whenDone} gets the reason why the node fails the probe, if it does. */
   record GetProbe(Probe probe, Consumer<Optional<String>> whenDone) implements Command {}
 
+  /** The second look at whether a stop is safe, for voters that lacked entries in {@code first}. */
+  private record RecheckStop(ClusterReport first, Consumer<Optional<String>> whenDone)
+      implements Command {}
+
   record GetLosses(Consumer<Status.Losses> whenDone) implements Command {}
 
   record GetUsage(Consumer<List<NodeUsage>> whenDone) implements Command {}
@@ -257,8 +261,9 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
           queryStates(report ->
               whenDone.accept(
                   health.ofCluster(view, removalPlan.unwanted(), report, replicas, freezes)));
-      case GetProbe(Probe probe, Consumer<Optional<String>> whenDone) ->
-          whenDone.accept(health.obstacle(probe, view, removalPlan.unwanted()));
+      case GetProbe(Probe probe, Consumer<Optional<String>> whenDone) -> probe(probe, whenDone);
+      case RecheckStop(ClusterReport first, Consumer<Optional<String>> whenDone) ->
+          queryStates(report -> whenDone.accept(stopObstacle(report, Optional.of(first))));
       case Full report -> fullNodes.reported(report);
       case ShortageChanged() -> fullNodes.changed(view);
       case Execute(AdminCommand admin, Consumer<Verdict> whenDone) -> execute(admin, whenDone);
@@ -280,6 +285,27 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
     } else if (!timers.isTimerActive(Tick.class)) {
       timers.startTimerWithFixedDelay(Tick.class, new Tick(), TICK, TICK);
     }
+  }
+
+  private void probe(Probe probe, Consumer<Optional<String>> whenDone) {
+    Optional<String> own = health.obstacle(probe, view, removalPlan.unwanted());
+    if (own.isPresent() || !(probe instanceof Probe.Stoppable)) {
+      whenDone.accept(own);
+      return;
+    }
+    queryStates(report -> {
+      Optional<String> obstacle = stopObstacle(report, Optional.empty());
+      if (obstacle.isEmpty() && stopObstacle(report, Optional.of(report)).isPresent()) {
+        var recheck = new RecheckStop(report, whenDone);
+        timers.startSingleTimer(recheck, StopSafety.TOLERATED_LAG);
+      } else {
+        whenDone.accept(obstacle);
+      }
+    });
+  }
+
+  private Optional<String> stopObstacle(ClusterReport now, Optional<ClusterReport> earlier) {
+    return StopSafety.obstacle(ownReport(), view, now, earlier);
   }
 
   private Status.Node ownReport() {

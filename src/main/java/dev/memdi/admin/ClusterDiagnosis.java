@@ -250,6 +250,9 @@ public final class ClusterDiagnosis {
         OF_THE_CLUSTER.contains(finding.kind())
             ? finding.text()
             : listed(reporting(finding)) + ": " + finding.text();
+    if (finding.kind() == Finding.Kind.NODE_SICK) {
+      line += ", so this node is sick and gives way; repair its machine, or stop it";
+    }
     (finding.kind().isProblem() ? problems : warnings).add(line);
   }
 

@@ -62,7 +62,7 @@ public interface NodeAdministration extends Administration {
 
   @Override
   default CompletionStage<Optional<String>> stopObstacle() {
-    return node().thenCombine(nodes(), StopSafety::obstacle);
+    return probe(new Probe.Stoppable());
   }
 
   @Override

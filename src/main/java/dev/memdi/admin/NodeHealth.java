@@ -4,6 +4,7 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Finding;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.Sickness;
 import dev.memdi.api.Status;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.config.ClusterSettings;
@@ -96,7 +97,7 @@ final class NodeHealth {
       return unready(node, "building its search indexes: %d %%".formatted(permille / 10));
     }
     hasBeenReady |= node.ready();
-    return node;
+    return sickness(view).map(why -> unready(node, why)).orElse(node);
   }
 
   /** A rolling restart must keep a built index. If the leader has none, nobody needs to wait. */
@@ -112,17 +113,39 @@ final class NodeHealth {
   Optional<String> obstacle(Probe probe, ClusterView view, SortedSet<NodeId> unwanted) {
     return switch (probe) {
       case Probe.Serving _ when unwanted.contains(self) -> Optional.of(REMOVED);
-      case Probe.Serving(Optional<String> keyspace) ->
-          Readiness.servingObstacle(board, view, fresh(), keyspace);
+      case Probe.Serving _ when view.givesWay(self.name()) -> sickness(view);
+      case Probe.Serving(Optional<String> keyspace) -> servingObstacle(view, keyspace);
+      case Probe.Stoppable() -> StopSafety.ofQuorums(self.name(), view, board.leaderless());
       case Probe.KnowsLeader _ when onlyForwards(view) -> Optional.empty();
-      case Probe.KnowsLeader(String keyspace) ->
-          Readiness.servingObstacle(board, view, fresh(), Optional.of(keyspace));
+      case Probe.KnowsLeader(String keyspace) -> servingObstacle(view, Optional.of(keyspace));
       case Probe.ReadyButForLostMajority() ->
           Optional.of(
                   node(view, unwanted, replica -> replica.recall() != Status.Recall.MAJORITY_LOST))
               .filter(node -> !node.ready())
               .map(Status.Node::readiness);
     };
+  }
+
+  private Optional<String> sickness(ClusterView view) {
+    return Optional.ofNullable(view.sick().get(self.name()))
+        .map(cause -> self.name() + " is sick: " + cause.text());
+  }
+
+  /**
+   * A replica that is rebuilt from a snapshot may know no leader for long. Its node is not cut off
+   * while it reaches all others, and it forwards requests.
+   */
+  private Optional<String> servingObstacle(ClusterView view, Optional<String> keyspace) {
+    Predicate<Status.Replica> isRebuilt =
+        it -> it.role() == Status.Role.UNBORN || it.role() == Status.Role.LEARNER;
+    boolean forwards =
+        hasBeenReady
+            && board.logFailure().isEmpty()
+            && !view.isWithoutData(self)
+            && view.holders().nodes().size() >= settings.replicas()
+            && view.nodes().stream().allMatch(node -> view.answers(node.id()))
+            && Readiness.replicasOf(board, keyspace).stream().anyMatch(isRebuilt);
+    return forwards ? Optional.empty() : Readiness.servingObstacle(board, view, fresh(), keyspace);
   }
 
   /**
@@ -227,6 +250,12 @@ final class NodeHealth {
     board.leaderless().forEach(keyspace -> own.addAll(keyspace.findings(answers)));
     SortedMap<NodeId, List<Finding>> findings = new TreeMap<>(report.findings());
     findings.put(self, own);
+    for (ClusterView.Node node : view.nodes()) {
+      Sickness cause = view.sick().get(node.id().name());
+      if (cause != null) { // its own report may come too late
+        findings.putIfAbsent(node.id(), List.of(new Finding(Finding.Kind.NODE_SICK, cause.text())));
+      }
+    }
     ClusterDiagnosis.Evidence evidence =
         new ClusterDiagnosis.Evidence(
             report::hasReported,

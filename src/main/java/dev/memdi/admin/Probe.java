@@ -2,7 +2,7 @@ package dev.memdi.admin;
 
 import java.util.Optional;
 
-/** A health check for a load balancer or an orchestrator that is less strict than readiness. */
+/** A health check for a load balancer or an orchestrator, other than readiness. */
 public sealed interface Probe {
   /**
    * Whether clients should be sent to this node.
@@ -12,8 +12,8 @@ public sealed interface Probe {
   record Serving(Optional<String> keyspace) implements Probe {}
 
   /**
-   * As {@link Serving}, but a node passes while it is being removed, or its disk fails. It still
-   * executes requests.
+   * As {@link Serving}, but a node passes while it is being removed, is sick, or its disk fails. It
+   * still executes requests.
    */
   record KnowsLeader(String keyspace) implements Probe {}
 
@@ -22,4 +22,7 @@ public sealed interface Probe {
    * for an operator, and restarting the next node does them no further harm.
    */
   record ReadyButForLostMajority() implements Probe {}
+
+  /** Whether all keys are still served without this node. */
+  record Stoppable() implements Probe {}
 }

@@ -276,16 +276,10 @@ public final class Readiness {
       Optional<ClusterReport> others,
       Optional<String> keyspace) {
     List<String> wanted = keyspace.map(List::of).orElseGet(board::keyspaces);
-    List<Status.Replica> replicas =
-        serving(board.node(), board)
-            .filter(replica ->
-                board
-                    .keyspaceOf(replica.shard())
-                    .filter(of -> wanted.contains(of.name()))
-                    .isPresent())
-            .toList();
     List<Status.Replica> led =
-        replicas.stream().filter(replica -> hasLeader(replica, board, others)).toList();
+        replicasOf(board, keyspace).stream()
+            .filter(replica -> hasLeader(replica, board, others))
+            .toList();
     boolean hasJoined = !view.nodes().isEmpty();
     if ((hasJoined && led.stream().anyMatch(replica -> reachesMajority(replica, view, others)))
         || board.leaderless().stream()
@@ -299,6 +293,14 @@ public final class Readiness {
         keyspace
             .map("this node can't serve keyspace "::concat)
             .orElse("this node knows no leader of any shard"));
+  }
+
+  static List<Status.Replica> replicasOf(NodeReport board, Optional<String> keyspace) {
+    List<String> wanted = keyspace.map(List::of).orElseGet(board::keyspaces);
+    return serving(board.node(), board)
+        .filter(
+            it -> board.keyspaceOf(it.shard()).filter(of -> wanted.contains(of.name())).isPresent())
+        .toList();
   }
 
   /** The links show that a node is cut off several seconds before its replicas do. */

@@ -145,6 +145,7 @@ final class RemovalPlan {
     long answering =
         others.stream()
             .filter(name -> view.named(name).map(ClusterView.Node::reachable).orElse(false))
+            .filter(name -> !view.isSick(name))
             .count();
     return answering > others.size() / 2
         ? Optional.empty()

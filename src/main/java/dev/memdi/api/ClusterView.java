@@ -80,6 +80,18 @@ public record ClusterView(List<Node> nodes, Reach reach, SortedMap<String, Sickn
     return sick.containsKey(name);
   }
 
+  /** Whether clients should leave that node: it is sick, and most nodes can take them. */
+  public boolean givesWay(String name) {
+    return isSick(name)
+        && nodes.stream().filter(it -> answers(it.id()) && !isSick(it.id().name())).count()
+            > nodes.size() / 2;
+  }
+
+  /** Whether neither the membership nor the links show a fault of that process. */
+  public boolean answers(NodeId id) {
+    return reaches(id) && !reach.silent().contains(id);
+  }
+
   /** Whether that process is in this view, and never holds a replica. */
   public boolean isWithoutData(NodeId id) {
     return node(id).filter(node -> !node.holdsData()).isPresent();

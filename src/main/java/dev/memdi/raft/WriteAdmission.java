@@ -50,9 +50,6 @@ final class WriteAdmission {
   /** Beside full disks, only a burst up to this size may be worth an entry: it may delete keys. */
   private static final int SMALL_BURST = 4 << 10;
 
-  /** About the bytes that the journal adds to a burst. */
-  private static final int LOGGED_BYTES = 256;
-
   /** A write that waits for eviction, or for the store to apply the index {@code awaited}. */
   private record Delayed(Replicator.Write write, long since, long awaited) {}
 
@@ -102,7 +99,10 @@ final class WriteAdmission {
             environment.use(),
             () -> store.tell(new Store.ReviewEviction()));
     table.evictOn(eviction);
-    environment.memory().share(shard).logged(shard < Keyspaces.SYSTEM_SHARD && environment.log().isPresent());
+    environment
+        .memory()
+        .share(shard)
+        .logged(shard < Keyspaces.SYSTEM_SHARD && environment.log().isPresent());
     environment.listener().counting(shard, requests);
     environment.listener().limitedBy(shard, environment.use());
   }
@@ -312,14 +312,9 @@ final class WriteAdmission {
    */
   private boolean fitsReserve(Replicator.Write write, BurstContent content) {
     int bytes = write.burst().bytes().length();
-    return switch (content) {
-      case PLAIN -> bytes <= SMALL_BURST && environment.memory().takeLogAllowance(bytes + LOGGED_BYTES);
-      case EXECS -> environment.memory().takeLogAllowance(0);
-      case COORDINATION -> {
-        var _ = environment.memory().takeLogAllowance(bytes + LOGGED_BYTES);
-        yield true;
-      }
-    };
+    long logged = content == BurstContent.EXECS ? 0 : bytes + 256; // with the journal's headers
+    return (content != BurstContent.PLAIN || bytes <= SMALL_BURST)
+        && (environment.memory().takeLogAllowance(logged) || content == BurstContent.COORDINATION);
   }
 
   /** Empty answers tell the edge that the queue moves, though it may hold only others' writes. */

@@ -93,10 +93,7 @@ public final class LeaderDirectory {
 
   /** Whether there is no sign that a node has failed or is leaving. */
   public boolean seemsAlive(NodeId node) {
-    ClusterView now = view;
-    return now.reaches(node)
-        && !disconnected.contains(node)
-        && !now.reach().silent().contains(node);
+    return view.answers(node) && !disconnected.contains(node);
   }
 
   /** Whether the catalog assigns a replica of a shard to the node with that name. */

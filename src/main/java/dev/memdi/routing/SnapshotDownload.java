@@ -331,7 +331,9 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
     }
     switch (rejected.reason()) {
       case RejectedBurst.Reason.Busy _ when rejected.burst() > 0 -> {} // perhaps by our retries
-      case RejectedBurst.Reason.Busy _, RejectedBurst.Reason.OverRate _, RejectedBurst.Reason.LogFull _ -> {
+      case RejectedBurst.Reason.Busy _,
+          RejectedBurst.Reason.OverRate _,
+          RejectedBurst.Reason.LogFull _ -> {
         opening
             .get()
             .accept(

@@ -10,6 +10,7 @@ import dev.memdi.MachineClock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Reach;
+import dev.memdi.api.Sickness;
 import dev.memdi.api.Status;
 import java.util.List;
 import java.util.Map;
@@ -129,6 +130,45 @@ class ProbeTest {
 
     assertThat(serves()).isFalse();
     assertThat(passes(probe)).isTrue();
+    assertThat(health.obstacle(probe, withSilent("b", "c"), new TreeSet<>())).isPresent();
+  }
+
+  @Test
+  void sickNodeIsNotReadyAndServesOnlyIfTheOthersCannotTakeItsClients() {
+    node = Reports.node("a", followed(0), followed(1), followed(2));
+    Probe serving = new Probe.Serving(Optional.empty());
+    Map<String, Sickness> sick = Map.of("a", Sickness.HUNG_DISK);
+    ClusterView view = THREE.withSick(sick);
+
+    assertThat(health.node(view, new TreeSet<>()).ready()).isFalse();
+    assertThat(health.obstacle(serving, view, new TreeSet<>()))
+        .contains("a is sick: its disk hangs");
+    assertThat(health.obstacle(new Probe.KnowsLeader("default"), view, new TreeSet<>())).isEmpty();
+    assertThat(health.obstacle(serving, withSilent("b").withSick(sick), new TreeSet<>())).isEmpty();
+    ClusterView two = THREE.withSick(Map.of("a", Sickness.STARVED, "b", Sickness.STARVED));
+    assertThat(health.obstacle(serving, two, new TreeSet<>())).isEmpty();
+  }
+
+  @Test
+  void healthNamesASickNodeWhoseReportIsLate() {
+    node = Reports.node("a", followed(0), followed(1), followed(2));
+    ClusterView view = THREE.withSick(Map.of("b", Sickness.STARVED));
+    ClusterReport own = new ClusterReport(3, view, Map.of(node.id(), node));
+
+    assertThat(health.ofCluster(view, new TreeSet<>(), own, 3, Map.of()).problems())
+        .anyMatch(it -> it.startsWith("b: ") && it.contains(Sickness.STARVED.text()));
+  }
+
+  @Test
+  void nodeThatRebuildsItsReplicaKeepsItsClientsUnlessItIsCutOff() {
+    Probe probe = new Probe.KnowsLeader("default");
+    assertThat(passes(probe)).as("at its start").isFalse();
+    node = Reports.node("a", followed(0), followed(1), followed(2));
+    assertThat(health.node(THREE, new TreeSet<>()).ready()).isTrue();
+
+    node = Reports.node("a", unborn(0), unborn(1), unborn(2));
+    assertThat(passes(probe)).isTrue();
+    assertThat(serves()).isTrue();
     assertThat(health.obstacle(probe, withSilent("b", "c"), new TreeSet<>())).isPresent();
   }
 

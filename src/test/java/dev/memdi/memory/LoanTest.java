@@ -334,7 +334,8 @@ class LoanTest {
     memory.reported(
         Map.of(
             "other",
-            new SpaceReport(Map.of(), Set.of(), false, new SpaceReport.Loan(borrowed, 0, 0), false)));
+            new SpaceReport(
+                Map.of(), Set.of(), false, new SpaceReport.Loan(borrowed, 0, 0), false)));
     assertThat(account.commandLimit(74 * MIB)).isEqualTo(ofBorrower).isLessThan(12 * MIB);
   }
 }

@@ -15,7 +15,11 @@ import java.util.TreeSet;
  * @param logIsFull whether its journal has only its reserve left
  */
 public record SpaceReport(
-    Map<Integer, Long> heap, Set<Integer> inEngine, boolean diskIsFull, Loan loan, boolean logIsFull) {
+    Map<Integer, Long> heap,
+    Set<Integer> inEngine,
+    boolean diskIsFull,
+    Loan loan,
+    boolean logIsFull) {
   /** A node that has free capacity, and has lent nothing. */
   public static final SpaceReport NONE = new SpaceReport(Map.of(), Set.of(), false);
 

@@ -21,6 +21,9 @@ import org.apache.pekko.dispatch.Dispatchers;
  * other's files.
  */
 public final class JournalDirectory {
+  /** A file without content, which the journal deletes when it needs the space. */
+  public static final String RESERVE = "reserve";
+
   static final String JOURNAL = "journal-";
   static final String SNAPSHOT = "snapshot-";
 

@@ -3,6 +3,7 @@ package dev.memdi.durable.journal;
 import dev.memdi.api.jdk.Failures;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.DiskFile;
+import dev.memdi.durable.disk.JournalDirectory;
 import dev.memdi.durable.disk.SegmentName;
 import java.io.IOException;
 import java.util.concurrent.CompletionStage;
@@ -92,6 +93,13 @@ final class SegmentFiles {
                             new ActiveSegment(segment, index, file, capacity, start, start));
                       }));
         });
+  }
+
+  /** Deletes the reserve at the last moment, or a process that fills the disk would take it. */
+  void makeSpace(long bytes) throws IOException {
+    if (disk.usableBytes() < Math.max(bytes, segmentBytes) + segmentBytes / 4) {
+      disk.delete(JournalDirectory.RESERVE);
+    }
   }
 
   private SegmentHeader header() {

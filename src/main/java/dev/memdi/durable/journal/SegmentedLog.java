@@ -112,6 +112,7 @@ final class SegmentedLog {
             }
             long needed = appender.needed(request);
             if (needed > 0 && !appender.hasCapacityFor(needed)) {
+              files.makeSpace(needed);
               appender.roll(needed, this::forced, this::compress, this::proceed, this::fail);
               return;
             }

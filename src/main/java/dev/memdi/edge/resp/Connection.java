@@ -86,6 +86,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private @Nullable RequestQueue inbox;
   private volatile @Nullable ChannelHandlerContext active;
   private volatile boolean isCutOff;
+  private int moves; // of Outages, when this connection last looked
   private long idleSeconds;
   private long pauseMillis;
   private boolean suspended; // until a timer or the arrival of the users calls advance
@@ -113,6 +114,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     this.keyspace = keyspace;
     this.database = database;
     this.openedAt = backend.clock().nanos();
+    this.moves = backend.outages().moves();
     this.backend = backend;
     this.node = node;
   }
@@ -418,11 +420,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Sends the client away if this node can't serve it. Called often during an outage. */
+  /** Sends the client away if this node can't serve it, or is sick. Called often meanwhile. */
   void checkOutage() {
     if (backend.clock().nanos() - openedAt >= OUTAGE_GRACE.toNanos()
         && backend.outages().shed(client())) {
       gracefulClose().shed();
+    } else if (moves != backend.outages().moves() && !client().isJavaClient()) {
+      moves = backend.outages().moves();
+      gracefulClose().afterSwitch();
     }
   }
 

@@ -105,7 +105,7 @@ final class FailoverWatch {
   }
 
   private void shed() {
-    if (backend.outages().exist()) {
+    if (backend.outages().exist() || backend.outages().givesWay()) {
       checkConnections.run();
     }
   }

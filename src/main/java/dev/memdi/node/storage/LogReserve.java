@@ -2,6 +2,7 @@ package dev.memdi.node.storage;
 
 import dev.memdi.config.DurableFile;
 import dev.memdi.config.NodeSettings;
+import dev.memdi.durable.disk.JournalDirectory;
 import dev.memdi.store.capacity.DataMemory;
 import java.io.File;
 import java.io.IOException;
@@ -13,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a file of zeros beside the journal, and deletes it when the disk fills. The journal then
- * still has space for votes and the first entry of a term, without which no leader could answer
- * reads. Space that is merely left free would not do: another process may take it.
+ * Keeps a file of zeros beside the journal, and reports a full disk. The journal then deletes the
+ * file, and still has space for votes and the first entry of a term, without which no leader could
+ * answer reads. Space that is merely left free would not do: another process may take it.
  */
 public final class LogReserve {
   private static final Logger LOG = LoggerFactory.getLogger(LogReserve.class);
@@ -27,7 +28,7 @@ public final class LogReserve {
   private boolean isFull;
 
   LogReserve(File directory, long segment, DataMemory memory) {
-    this.file = new File(directory, "reserve");
+    this.file = new File(directory, JournalDirectory.RESERVE);
     this.segment = segment;
     this.bytes = segment * 5 / 2; // two segments, their indexes, and the node's small files
     this.memory = memory;
@@ -35,7 +36,9 @@ public final class LogReserve {
 
   /** Watches the journal's disk on its own thread, since the disk may block it. */
   public static void start(ActorSystem<?> system, NodeSettings node, DataMemory memory) {
-    if (!node.holdsData() || node.storage().data().isEmpty() || !node.storage().hasEmbeddedJournal()) {
+    if (!node.holdsData()
+        || node.storage().data().isEmpty()
+        || !node.storage().hasEmbeddedJournal()) {
       return;
     }
     var journal = system.settings().config().getConfig("memdi-journal");
@@ -59,13 +62,13 @@ public final class LogReserve {
 
   /** Returns the time until the next measurement: before a writer of 2 GB/s takes what is left. */
   Duration judge(long free) {
-    long left = free + file.length() - bytes - (isFull ? 2 : 1) * segment;
+    long left = free + file.length() - bytes - (isFull ? 5 : 3) * segment / 2;
     if ((left < 0) != isFull) {
       isFull = !isFull;
       LOG.warn("the disk of {} {}", file.getParent(), isFull ? "is full" : "has space again");
       memory.logIsFull(isFull, segment / 4);
     }
-    if (isFull || (file.length() != bytes && !create())) {
+    if (!isFull && file.length() != bytes && !create()) {
       var _ = file.delete();
     }
     return Duration.ofMillis(Math.clamp(Math.abs(left) >> 21, 50, 1000));

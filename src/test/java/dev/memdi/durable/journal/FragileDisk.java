@@ -2,6 +2,7 @@ package dev.memdi.durable.journal;
 
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.DiskFile;
+import dev.memdi.durable.disk.JournalDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
@@ -227,7 +228,7 @@ public final class FragileDisk implements Disk {
   public void delete(String name) throws IOException {
     change();
     deleted.add(name);
-    names.remove(name);
+    full &= names.remove(name) == null || !name.equals(JournalDirectory.RESERVE);
     namesChanged();
   }
 

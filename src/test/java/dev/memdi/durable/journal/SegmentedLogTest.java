@@ -98,6 +98,17 @@ class SegmentedLogTest {
   }
 
   @Test
+  void reserveIsDeletedOnlyWhenAFullDiskNeedsANewSegment() throws IOException {
+    disk.create("reserve", 0).close();
+    log.write("a", 1, "one").get();
+    disk.full = true;
+    log.write("a", 2, "two").get();
+    assertThat(disk.list()).contains("reserve");
+    log.write("a", 3, "x".repeat(20_000)).get();
+    assertThat(disk.list()).doesNotContain("reserve");
+  }
+
+  @Test
   void aLargeWriteIsAnsweredWhenTheDiskRefusesIt() throws IOException {
     var roomy = new LogDriver(disk, 1 << 20);
     roomy.write("a", 1, "one").get();

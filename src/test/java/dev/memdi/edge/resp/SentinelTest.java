@@ -8,6 +8,7 @@ import dev.memdi.access.CommandPermissions;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.Sickness;
 import dev.memdi.edge.resp.cluster.RedisNode;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.raft.core.log.Peer;
@@ -15,6 +16,7 @@ import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -82,6 +84,26 @@ class SentinelTest {
     RawRespClient client = new RawRespClient(port);
     assertThat(client.call("AUTH", "admin", "secret")).isEqualTo("+OK");
     return client;
+  }
+
+  @Test
+  void sickNodeEndsItsConnectionsOnceAndServesClientsThatComeBack() {
+    start("");
+    join();
+    try (RawRespClient old = admin(redisPort)) {
+      leaders.viewChanged(
+          new ClusterView(
+                  List.of(
+                      member(node.id(), "10.0.0.1:6379", true),
+                      member(B, "10.0.0.2:6379", true),
+                      member(C, "[::3]:6380", true)))
+              .withSick(Map.of(node.id().name(), Sickness.SLOW_DISK)));
+      assertThat(old.read()).isEqualTo("closed");
+    }
+    try (RawRespClient back = admin(redisPort)) {
+      assertThat(back.call("BLPOP", "sick-node-list", "1.3")).as("over a check").isEqualTo("nil");
+      assertThat(back.call("PING")).isEqualTo("+PONG");
+    }
   }
 
   @Test

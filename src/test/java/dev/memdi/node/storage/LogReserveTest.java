@@ -10,24 +10,25 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LogReserveTest {
   @Test
-  void fileGivesItsSpaceToTheJournalWhileTheDiskIsFull(@TempDir File directory) {
+  void diskIsFullUntilTheDeletedReserveFitsAgain(@TempDir File directory) {
     DataMemory memory = new DataMemory(100);
     memory.viewChanged(ClusterView.EMPTY);
     LogReserve reserve = new LogReserve(directory, 1000, memory);
     File file = new File(directory, "reserve");
 
-    reserve.judge(3500);
-    reserve.judge(1000);
-    assertThat(file).hasSize(2500);
+    reserve.judge(4000);
+    reserve.judge(1500);
     assertThat(memory.shortage().logIsFull()).isFalse();
+    reserve.judge(1499);
+    assertThat(memory.shortage().logIsFull()).isTrue();
+    assertThat(file).as("another process may still be filling the disk").hasSize(2500);
 
-    reserve.judge(999);
-    reserve.judge(999 + 2500);
-    reserve.judge(4499);
-    assertThat(file).as("its own space does not end the shortage").doesNotExist();
+    assertThat(file.delete()).isTrue();
+    reserve.judge(4999);
+    assertThat(file).doesNotExist();
     assertThat(memory.shortage().logIsFull()).isTrue();
 
-    reserve.judge(4500);
+    reserve.judge(5000);
     assertThat(file).hasSize(2500);
     assertThat(memory.shortage().logIsFull()).isFalse();
   }

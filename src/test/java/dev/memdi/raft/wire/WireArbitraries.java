@@ -140,7 +140,10 @@ final class WireArbitraries {
     Arbitrary<RejectedBurst.Reason> reason =
         Arbitraries.oneOf(
             peers().optional().map(RejectedBurst.Reason.NotLeader::new),
-            Arbitraries.of(new RejectedBurst.Reason.Busy(), new RejectedBurst.Reason.OverRate(), new RejectedBurst.Reason.LogFull()));
+            Arbitraries.of(
+                new RejectedBurst.Reason.Busy(),
+                new RejectedBurst.Reason.OverRate(),
+                new RejectedBurst.Reason.LogFull()));
     return Arbitraries.oneOf(
         nodes().optional().map(Replicator.TransferLeadership::new),
         Arbitraries.longs().between(1, 1L << 52).map(Replicator.SkipTo::new),

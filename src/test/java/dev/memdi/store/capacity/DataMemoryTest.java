@@ -107,12 +107,15 @@ class DataMemoryTest {
     nodesWith(100, 100);
     borrow();
     memory.reported(
-        Map.of("n1", new SpaceReport(Map.of(0, 90L, 1, 0L), Set.of(), false, new Loan(60, 0, 0), false)));
+        Map.of(
+            "n1",
+            new SpaceReport(Map.of(0, 90L, 1, 0L), Set.of(), false, new Loan(60, 0, 0), false)));
     assertThat(memory.fill(0)).isEqualTo(0.9);
     assertThat(memory.mayBeFull()).isFalse();
 
     Map<Integer, Long> full = Map.of(0, 90L, 1, 0L);
-    memory.reported(Map.of("n1", new SpaceReport(full, Set.of(), false, new Loan(60, 0, 100), false)));
+    memory.reported(
+        Map.of("n1", new SpaceReport(full, Set.of(), false, new Loan(60, 0, 100), false)));
     assertThat(memory.fill(0)).isEqualTo(0.9);
     assertThat(isFull(0)).isTrue();
   }
@@ -123,12 +126,15 @@ class DataMemoryTest {
     shard(0, 0, "n1").standsBy(true);
     shard(1, 45, "n0", "n1");
     memory.reported(
-        Map.of("n1", new SpaceReport(Map.of(0, 90L, 1, 0L), Set.of(), false, new Loan(60, 0, 0), false)));
+        Map.of(
+            "n1",
+            new SpaceReport(Map.of(0, 90L, 1, 0L), Set.of(), false, new Loan(60, 0, 0), false)));
     assertThat(memory.fill(1)).isEqualTo(0.45);
 
     memory.reported(
         Map.of(
-            "n1", new SpaceReport(Map.of(1, 45L, 2, 43L), Set.of(), false, new Loan(78, 12, 0), false)));
+            "n1",
+            new SpaceReport(Map.of(1, 45L, 2, 43L), Set.of(), false, new Loan(78, 12, 0), false)));
     assertThat(isFull(1)).isTrue();
   }
 

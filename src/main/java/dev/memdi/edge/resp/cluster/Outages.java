@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -57,6 +58,8 @@ public final class Outages {
   private boolean isChecking;
   private volatile Set<String> down = Set.of();
   private volatile boolean hasStarted;
+  private volatile boolean givesWay;
+  private final AtomicInteger moves = new AtomicInteger();
 
   /** {@code home} is the keyspace of a new connection, with the shards that serve it now. */
   public Outages(
@@ -79,6 +82,32 @@ public final class Outages {
 
   public boolean exist() {
     return !down.isEmpty();
+  }
+
+  /** Whether this node is sick, and sends its clients to the others. */
+  public boolean givesWay() {
+    return givesWay;
+  }
+
+  /**
+   * How often this node has begun to give way. Only the connections from before end, since a client
+   * that comes back knows no other node.
+   */
+  public int moves() {
+    return moves.get();
+  }
+
+  /** Waits until another node is the primary, or the Sentinels would send the clients back. */
+  private void checkSickness() {
+    if (!leaders.view().isSick(self.name())) {
+      givesWay = false;
+    } else if (!givesWay
+        && leaders.view().givesWay(self.name())
+        && leaders.primary().name().filter(name -> !leaders.view().isSick(name)).isPresent()) {
+      LOG.warn("this node is sick, and ends the connections of its Redis clients once");
+      moves.incrementAndGet();
+      givesWay = true;
+    }
   }
 
   /** Whether this node is close enough to the others to know the primary. */
@@ -120,6 +149,7 @@ public final class Outages {
    */
   public synchronized CompletionStage<Boolean> check(
       Collection<Keyspace> used, Function<String, Optional<Keyspace>> current) {
+    checkSickness();
     if (isChecking) {
       return CompletableFuture.completedStage(false);
     }

@@ -90,9 +90,12 @@ public record Sentinels(
         _ -> true);
   }
 
-  /** The replica ports of all nodes but the primary. A stopping node has closed its port. */
+  /** The replica ports of all nodes but the primary. A stopping or sick node is down. */
   public List<Other> replicas(RedisNode primary) {
-    return except(primary.name(), node -> replicaPorts.apply(node.id()), node -> !node.leaving());
+    return except(
+        primary.name(),
+        node -> replicaPorts.apply(node.id()),
+        node -> !node.leaving() && !leaders.view().givesWay(node.id().name()));
   }
 
   private List<Other> except(

@@ -14,8 +14,8 @@ import java.util.Optional;
  * The leaders and replicas of all slots, for clients of Redis Cluster. Every slot has a leader: if
  * the real one is unknown, it is this node, which can serve any key.
  *
- * @param nodes the nodes that clients can reach, including this one; unreachable nodes are left
- *     out, so that clients close their connections to them
+ * @param nodes the nodes that clients can reach, including this one; unreachable nodes, and sick
+ *     ones that lead nothing, are left out, so that clients close their connections to them
  * @param ranges all slots, in order
  */
 public record SlotMap(RedisNode self, List<RedisNode> nodes, List<Range> ranges) {
@@ -45,6 +45,7 @@ public record SlotMap(RedisNode self, List<RedisNode> nodes, List<Range> ranges)
     nodes.put(self.name(), self);
     for (ClusterView.Node node : view.nodes()) {
       view.named(node.id().name())
+          .filter(it -> !view.givesWay(it.id().name()) || leads(it.id().name(), found))
           .flatMap(RedisNode::of)
           .ifPresent(other -> nodes.putIfAbsent(other.name(), other));
     }
@@ -61,6 +62,12 @@ public record SlotMap(RedisNode self, List<RedisNode> nodes, List<Range> ranges)
       }
     }
     return new SlotMap(self, List.copyOf(nodes.values()), ranges);
+  }
+
+  private static boolean leads(String name, List<Status.Shard> shards) {
+    return shards.stream()
+        .flatMap(it -> it.leader().stream())
+        .anyMatch(it -> it.name().equals(name));
   }
 
   private static Status.Shard unknown(int number) {

@@ -7,6 +7,7 @@ import dev.memdi.api.Durability;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.Sickness;
 import dev.memdi.api.ViewNodes;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.raft.LeaderChange;
@@ -15,6 +16,7 @@ import dev.memdi.routing.LeaderDirectory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -79,6 +81,28 @@ class OutagesTest {
     assertThat(asking).isEmpty();
     answer(3, false);
     assertThat(asking).containsExactly(SELF.name());
+  }
+
+  @Test
+  void sickNodeSendsItsClientsAwayOnceASoundNodeIsThePrimary() {
+    ClusterView view =
+        new ClusterView(
+            Stream.of(SELF, OTHER, new NodeId("c", 1))
+                .map(id -> ViewNodes.of(id, "h:1", true, false))
+                .toList());
+    leaders.viewChanged(view.withSick(Map.of(SELF.name(), Sickness.STARVED)));
+    leaders.primary().catalogNames(Optional.of(SELF.name()));
+    answer(2, true);
+    assertThat(outages.moves()).isZero();
+
+    leaders.primary().catalogNames(Optional.of(OTHER.name()));
+    answer(3, true);
+    assertThat(outages.moves()).isOne();
+    assertThat(outages.exist()).isFalse();
+
+    leaders.viewChanged(view);
+    answer(1, true);
+    assertThat(outages.givesWay()).isFalse();
   }
 
   @Test
