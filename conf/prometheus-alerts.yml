@@ -15,8 +15,27 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} is not ready; /health/ready and its log show what it waits for"
+      - alert: MemdiNodeSick
+        expr: memdi_node_sick == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} is sick ({{ $labels.cause }}) and gives way; repair its machine, and stop no other node"
+      - alert: MemdiSlowFsyncs
+        # No node counts as sick if all disks are equally slow.
+        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(memdi_fsync_seconds_bucket[5m]))) > 0.5
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "One in 100 fsyncs on {{ $labels.instance }} takes over half a second; check its disk"
+      - alert: MemdiSlowPeer
+        expr: histogram_quantile(0.9, sum by (job, instance, peer, le) (rate(memdi_peer_round_trip_seconds_bucket[5m]))) > 0.25
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Round trips from {{ $labels.instance }} to {{ $labels.peer }} take over 250 ms; check the network, and the CPU of both"
       - alert: MemdiProblem
-        expr: memdi_problems > 0
+        expr: memdi_problems{kind!="node-sick"} > 0
         for: 1m
         labels: { severity: critical }
         annotations:
