@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.durable.disk.ObservedWrites;
 import dev.memdi.api.Bytes;
 import dev.memdi.durable.journal.Chunked;
 import dev.memdi.durable.journal.RetainedSegments;
@@ -125,6 +126,22 @@ class DurableLogTest {
     log.tell(
         new DurableLog.SaveSnapshot<>(
             List.of(word), new Chunked(head, chunks), ticket, replies.getRef()));
+  }
+
+  @Test
+  void writesToAnotherJournalAreTimedAndAFailedOneDoesNotStayOpen() {
+    ObservedWrites writes = ObservedWrites.of(kit.system().classicSystem());
+    var log = start();
+    recovered.receiveMessage();
+    append(log, 1, "a");
+    replies.expectMessage(new DurableLog.Done(1));
+    assertThat(writes.durable).hasValue(1);
+
+    journal.failNextPersisted();
+    append(log, 2, "b");
+    replies.expectTerminated(log);
+    assertThat(writes.open).hasValue(0);
+    assertThat(writes.durable).hasValue(1);
   }
 
   @Test

@@ -3,6 +3,8 @@ package dev.memdi.durable.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.durable.disk.ObservedWrites;
+import dev.memdi.testing.Await;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.disk.DiskSetup;
 import dev.memdi.durable.disk.SegmentName;
@@ -119,6 +121,24 @@ class EmbeddedJournalTest {
       notebook.tell(Hasty.EVENT, ActorRef.noSender());
 
       assertThat(synced).succeedsWithin(Duration.ofSeconds(10));
+    });
+  }
+
+  @Test
+  void fsyncOfAConfirmedEventCountsAsAnOpenWrite() throws Exception {
+    CompletableFuture<Long> openInFsync = new CompletableFuture<>();
+    in(kit -> {
+      ActorRef notebook = notebook(kit);
+      tell(kit, notebook, "a", "kept a");
+      ObservedWrites writes = ObservedWrites.of(kit.getSystem());
+      disk.afterForce = () -> openInFsync.complete(writes.open.get());
+
+      notebook.tell(Hasty.EVENT, ActorRef.noSender());
+
+      assertThat(openInFsync).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(1L);
+      Await.that("the write ends", () -> writes.open.get() == 0);
+      assertThat(writes.durable).hasValue(1);
+      assertThat(writes.bytes).hasPositiveValue();
     });
   }
 
