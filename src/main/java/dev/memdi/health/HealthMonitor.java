@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class HealthMonitor implements LogWrites.Observer {
   private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
-  private static final long REPEAT_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long PING_NANOS = Duration.ofSeconds(5).toNanos();
 
   /**
    * @param timer runs a task after a delay, in its own thread
@@ -58,7 +58,7 @@ public final class HealthMonitor implements LogWrites.Observer {
   private final VitalsMeter meter; // guarded by this
   private final HealthJudge judge; // guarded by this
   private long collected;
-  private long repeatedAt;
+  private long pingedAt;
   private Optional<Verdict> announced = Optional.empty(); // guarded by notes
 
   HealthMonitor(Surroundings around, Peers peers, MeterRegistry registry) {
@@ -69,9 +69,8 @@ public final class HealthMonitor implements LogWrites.Observer {
     this.judge = new HealthJudge(clock.nanos());
     this.meters = new HealthMeters(registry, this::has);
     this.notes = new HealthNotes(peers, clock, meters, this::vitals, around.changes());
-    this.repeatedAt = clock.nanos();
+    this.pingedAt = clock.nanos();
     peers.serve(PeerNote.Topic.HEALTH, notes);
-    notes.repeat();
     tick(clock.nanos());
   }
 
@@ -141,9 +140,9 @@ public final class HealthMonitor implements LogWrites.Observer {
     if (!judge.verdict().equals(earlier)) {
       around.worker().execute(this::announce);
     }
-    if (now - repeatedAt >= REPEAT_NANOS) {
-      repeatedAt = now;
-      around.worker().execute(notes::repeat);
+    if (now - pingedAt >= PING_NANOS) {
+      pingedAt = now;
+      around.worker().execute(notes::ping);
     }
     around.timer().accept(next, () -> tick(now + next.toNanos()));
   }

@@ -20,16 +20,19 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Exchanges values and verdicts with the other nodes. Each verdict is echoed, which measures the
- * round trip. Nodes of release 0.6.0 ignore the topic. Thread-safe.
+ * Exchanges values and verdicts with the other nodes, and measures the round trips to them. Nodes
+ * of release 0.6.0 ignore the topic. Thread-safe.
  */
 final class HealthNotes implements Peers.StatefulService {
   private static final int QUESTION = 0;
 
-  /** The name is the sender's sickness, or empty. The number is the sender's time. */
+  /** The name is the sender's sickness, or empty. */
   private static final int VERDICT = 1;
 
-  private static final int ECHO = 2;
+  /** The number is the sender's time, which the echo returns. */
+  private static final int PING = 2;
+
+  private static final int ECHO = 3;
 
   private final Peers peers;
   private final Clock clock;
@@ -66,19 +69,29 @@ final class HealthNotes implements Peers.StatefulService {
   /** Tells all nodes this one's verdict. */
   synchronized void announce(Optional<Sickness> cause) {
     set(peers.self(), cause);
-    peers.nodes().forEach(this::greet);
+    peers.nodes().forEach(node -> peers.sendState(node, verdict()));
   }
 
-  /** Also makes up for a greeting that came before the receiver had this service. */
-  void repeat() {
-    peers.nodes().stream().filter(peers::answers).forEach(this::greet);
+  /** Also repeats a sickness, since a node that starts may get notes before it has this service. */
+  void ping() {
+    for (NodeId node : peers.nodes()) {
+      if (peers.answers(node)) {
+        peers.send(node, note(PING, clock.nanos(), Bytes.EMPTY));
+        greet(node);
+      }
+    }
   }
 
   @Override
   public synchronized void greet(NodeId node) {
+    if (sick.containsKey(peers.self())) {
+      peers.sendState(node, verdict());
+    }
+  }
+
+  private PeerNote verdict() {
     Sickness cause = sick.get(peers.self());
-    peers.sendState(
-        node, note(VERDICT, clock.nanos(), cause == null ? Bytes.EMPTY : Bytes.utf8(cause.name())));
+    return note(VERDICT, 0, cause == null ? Bytes.EMPTY : Bytes.utf8(cause.name()));
   }
 
   @Override
@@ -98,6 +111,7 @@ final class HealthNotes implements Peers.StatefulService {
     } else if (note.kind() == VERDICT) {
       String name = note.name().utf8();
       set(from, Arrays.stream(Sickness.values()).filter(it -> it.name().equals(name)).findAny());
+    } else if (note.kind() == PING) {
       peers.send(from, note(ECHO, note.number(), Bytes.EMPTY));
     } else if (note.kind() == ECHO) {
       meters.roundTrip(from.name(), clock.nanos() - note.number());
@@ -121,6 +135,8 @@ final class HealthNotes implements Peers.StatefulService {
     out.putSigned(vitals.latePercent());
     out.putSigned(vitals.busyPercent());
     out.putSigned(vitals.open());
+    out.putSigned(vitals.openBytes());
+    out.putSigned(vitals.perMebibyte());
     out.putSigned(vitals.longest());
     out.putSigned(vitals.mean());
     out.putSigned(vitals.sinceWrite());
@@ -131,6 +147,8 @@ final class HealthNotes implements Peers.StatefulService {
   /** A later release may add values at the end. */
   private static Vitals read(ByteReader in) {
     return new Vitals(
+        in.takeSigned(),
+        in.takeSigned(),
         in.takeSigned(),
         in.takeSigned(),
         in.takeSigned(),

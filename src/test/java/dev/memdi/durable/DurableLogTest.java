@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.memdi.durable.disk.ObservedWrites;
 import dev.memdi.api.Bytes;
+import dev.memdi.durable.disk.ObservedWrites;
 import dev.memdi.durable.journal.Chunked;
 import dev.memdi.durable.journal.RetainedSegments;
 import dev.memdi.testing.Await;

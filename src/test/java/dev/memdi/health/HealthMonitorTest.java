@@ -48,133 +48,192 @@ class HealthMonitorTest {
 
   @Test
   void hungDiskIsSickUntilItHasWorkedForAWhile() {
-    forSeeds(3, LIGHT, nodes -> {
-      Node node = nodes.first();
-      node.hangs = true;
-      assertFirstGetsSick(nodes, HUNG_DISK, 1600); // a note may be lost
-      assertThat(node.meters.get("memdi.node.sick").tag("cause", "hung-disk").gauge().value())
-          .isOne();
-      assertThat(node.findings())
-          .allMatch(finding -> finding.keyspaces().isEmpty())
-          .extracting(Finding::kind)
-          .containsExactly(Finding.Kind.NODE_SICK, Finding.Kind.LOG_STALLED);
+    forSeeds(
+        3,
+        LIGHT,
+        nodes -> {
+          Node node = nodes.first();
+          node.hangs = true;
+          assertFirstGetsSick(nodes, HUNG_DISK, 1600); // a note may be lost
+          assertThat(node.meters.get("memdi.node.sick").tag("cause", "hung-disk").gauge().value())
+              .isOne();
+          assertThat(node.findings())
+              .allMatch(finding -> finding.keyspaces().isEmpty())
+              .extracting(Finding::kind)
+              .containsExactly(Finding.Kind.NODE_SICK, Finding.Kind.LOG_STALLED);
 
-      node.hangs = false;
-      assertThat(nodes.network.runUntil(() -> !node.isSick())).isBetween(9_000L, 13_000L);
-      nodes.run(2);
-      nodes.all.forEach(each -> assertThat(each.changes).hasSize(2).last().isEqualTo(Map.of()));
-      assertThat(node.findings()).isEmpty();
-    });
+          node.hangs = false;
+          assertThat(nodes.network.runUntil(() -> !node.isSick())).isBetween(9_000L, 13_000L);
+          nodes.run(2);
+          nodes.all.forEach(each -> assertThat(each.changes).hasSize(2).last().isEqualTo(Map.of()));
+          assertThat(node.findings()).isEmpty();
+        });
   }
 
   @Test
   void hungLeaderIsSickThoughItsPeersGetNothingToWriteAfterAMoment() {
-    forSeeds(3, LIGHT, nodes -> {
-      nodes.first().hangs = true;
-      nodes.network.run(20);
-      nodes.all.forEach(node -> node.bytesPerMilli = 2_000_000);
-      nodes.all.forEach(node -> node.loadPerMilli = 1_000_000);
-      nodes.all.forEach(node -> node.fsync = 1);
-      nodes.network.run(20);
-      nodes.all.subList(1, 3).forEach(node -> node.monitor.wrote(48 << 20));
-      nodes.all.forEach(node -> node.loadPerMilli = 0);
-      assertFirstGetsSick(nodes, HUNG_DISK, 1600);
-    });
+    forSeeds(
+        3,
+        LIGHT,
+        nodes -> {
+          nodes.first().hangs = true;
+          nodes.network.run(20);
+          nodes.all.forEach(node -> node.bytesPerMilli = 2_000_000);
+          nodes.all.forEach(node -> node.loadPerMilli = 1_000_000);
+          nodes.all.forEach(node -> node.fsync = 1);
+          nodes.network.run(20);
+          nodes.all.subList(1, 3).forEach(node -> node.monitor.wrote(48 << 20));
+          nodes.all.forEach(node -> node.loadPerMilli = 0);
+          assertFirstGetsSick(nodes, HUNG_DISK, 1600);
+        });
   }
 
   @Test
   void diskWithATenthOfTheBandwidthIsSickAlsoWhileItSavesASnapshot() {
-    forSeeds(3, HEAVY, nodes -> {
-      nodes.first().bytesPerMilli /= 10;
-      nodes.first().monitor.wrote(20 << 20);
-      assertFirstGetsSick(nodes, SLOW_DISK, 10_000);
-    });
+    forSeeds(
+        3,
+        HEAVY,
+        nodes -> {
+          nodes.first().bytesPerMilli /= 10;
+          nodes.first().monitor.wrote(20 << 20);
+          assertFirstGetsSick(nodes, SLOW_DISK, 10_000);
+        });
   }
 
   @Test
   void processThatIsMostlyStoppedIsSickWithOrWithoutLoad() {
     for (long load : List.of(0L, LIGHT)) {
-      forSeeds(2, load, nodes -> {
-        nodes.first().stopFor(300, 500);
-        assertFirstGetsSick(nodes, STARVED, 15_000);
-      });
+      forSeeds(
+          2,
+          load,
+          nodes -> {
+            nodes.first().stopFor(300, 500);
+            assertFirstGetsSick(nodes, STARVED, 15_000);
+          });
     }
   }
 
   @Test
   void equallySlowNodesStayWell() {
-    forSeeds(3, HEAVY, nodes -> {
-      for (int round = 0; round < 6; round++) {
-        long fsync = List.of(2L, 100L, 700L, 2000L).get(nodes.random.nextInt(4));
-        long stop = nodes.random.nextBoolean() ? nodes.random.nextInt(400) : 0;
-        long bandwidth = nodes.random.nextBoolean() ? 200_000 : 20_000;
-        for (Node node : nodes.all) {
-          node.fsync = fsync;
-          node.bytesPerMilli = bandwidth;
-          node.stopFor(stop, 500);
-        }
-        assertNobodyGetsSick(nodes);
-      }
-    });
+    forSeeds(
+        3,
+        HEAVY,
+        nodes -> {
+          for (int round = 0; round < 6; round++) {
+            long fsync = List.of(2L, 100L, 700L, 2000L).get(nodes.random.nextInt(4));
+            long stop = nodes.random.nextBoolean() ? nodes.random.nextInt(400) : 0;
+            long bandwidth = nodes.random.nextBoolean() ? 200_000 : 20_000;
+            for (Node node : nodes.all) {
+              node.fsync = fsync;
+              node.bytesPerMilli = bandwidth;
+              node.stopFor(stop, 500);
+            }
+            assertNobodyGetsSick(nodes);
+          }
+        });
   }
 
   @Test
   void stallOfAllDisksIsOnlyAFinding() {
     for (int count : List.of(1, 3)) {
-      forSeeds(count, LIGHT, nodes -> {
-        nodes.all.forEach(node -> node.hangs = true);
-        nodes.run(4);
-        assertThat(nodes.first().findings()).isEmpty();
-        assertNobodyGetsSick(nodes);
-        assertThat(nodes.first().findings())
-            .singleElement()
-            .returns(Finding.Kind.LOG_STALLED, Finding::kind)
-            .returns(List.of("default"), Finding::keyspaces);
-      });
+      forSeeds(
+          count,
+          LIGHT,
+          nodes -> {
+            nodes.all.forEach(node -> node.hangs = true);
+            nodes.run(4);
+            assertThat(nodes.first().findings()).isEmpty();
+            assertNobodyGetsSick(nodes);
+            assertThat(nodes.first().findings())
+                .singleElement()
+                .returns(Finding.Kind.LOG_STALLED, Finding::kind)
+                .returns(List.of("default"), Finding::keyspaces);
+          });
     }
   }
 
   @Test
   void idlePeersProveNothingAboutADisk() {
-    forSeeds(3, 0, nodes -> {
-      nodes.first().loadPerMilli = HEAVY;
-      nodes.first().fsync = 300;
-      assertNobodyGetsSick(nodes);
-      nodes.first().hangs = true;
-      assertNobodyGetsSick(nodes);
-    });
+    forSeeds(
+        3,
+        0,
+        nodes -> {
+          nodes.first().loadPerMilli = HEAVY;
+          nodes.first().fsync = 300;
+          assertNobodyGetsSick(nodes);
+          nodes.first().hangs = true;
+          assertNobodyGetsSick(nodes);
+        });
   }
 
   @Test
   void nodeThatWritesFarMoreStaysWell() {
-    forSeeds(3, 2000, nodes -> {
-      nodes.all.forEach(node -> node.bytesPerMilli = 40_000);
-      nodes.first().loadPerMilli = HEAVY;
-      assertNobodyGetsSick(nodes);
-    });
+    forSeeds(
+        3,
+        2000,
+        nodes -> {
+          nodes.all.forEach(node -> node.bytesPerMilli = 40_000);
+          nodes.first().loadPerMilli = HEAVY;
+          assertNobodyGetsSick(nodes);
+        });
+  }
+
+  @Test
+  void largeWriteOfOneNodeMayTakeAsLongAsItWouldOnTheOthers() {
+    forSeeds(
+        3,
+        LIGHT,
+        nodes -> {
+          nodes.all.forEach(node -> node.bytesPerMilli = 8000);
+          nodes.all.forEach(node -> node.nextSegment = 16 << 20);
+          assertNobodyGetsSick(nodes);
+          nodes.first().nextSegment = 16 << 20;
+          assertNobodyGetsSick(nodes);
+          nodes.first().hangs = true;
+          assertFirstGetsSick(nodes, HUNG_DISK, 1600);
+        });
+  }
+
+  @Test
+  void firstWritesOfAProcessMayTakeLongerButNotForEver() {
+    forSeeds(
+        3,
+        LIGHT,
+        nodes -> {
+          Node cold = nodes.start("cold");
+          cold.loadPerMilli = LIGHT;
+          cold.hangs = true;
+          assertThat(nodes.network.runUntil(cold::isSick)).isBetween(5000L, 7000L);
+        });
   }
 
   @Test
   void oneLongPauseDuringAWriteIsNoSickness() {
-    forSeeds(3, HEAVY, nodes -> {
-      nodes.all.forEach(node -> node.fsync = 150); // so a write is open at any time
-      long end = nodes.network.now() + 1000 + nodes.random.nextInt(20_000);
-      Node node = nodes.first();
-      node.runsAt = due -> Math.max(due, end);
-      node.hangs = true;
-      nodes.network.after(end + 300 - nodes.network.now(), () -> node.hangs = false);
-      assertNobodyGetsSick(nodes);
-      assertNobodyGetsSick(nodes);
-    });
+    forSeeds(
+        3,
+        HEAVY,
+        nodes -> {
+          nodes.all.forEach(node -> node.fsync = 150); // so a write is open at any time
+          long end = nodes.network.now() + 1000 + nodes.random.nextInt(20_000);
+          Node node = nodes.first();
+          node.runsAt = due -> Math.max(due, end);
+          node.hangs = true;
+          nodes.network.after(end + 300 - nodes.network.now(), () -> node.hangs = false);
+          assertNobodyGetsSick(nodes);
+          assertNobodyGetsSick(nodes);
+        });
   }
 
   @Test
   void garbageCollectionIsNoSickness() {
-    forSeeds(3, LIGHT, nodes -> {
-      nodes.first().pausesToCollect = true;
-      nodes.first().stopFor(300, 500);
-      assertNobodyGetsSick(nodes);
-    });
+    forSeeds(
+        3,
+        LIGHT,
+        nodes -> {
+          nodes.first().pausesToCollect = true;
+          nodes.first().stopFor(300, 500);
+          assertNobodyGetsSick(nodes);
+        });
   }
 
   @Test
@@ -203,6 +262,7 @@ class HealthMonitorTest {
     Node late = nodes.start("late");
     nodes.run(2);
     assertThat(late.sick()).containsOnlyKeys(nodes.first().peers.self());
+    nodes.run(5);
     assertThat(late.meters.get("memdi.peer.round.trip").tag("peer", "n0").timer().count())
         .isPositive();
 

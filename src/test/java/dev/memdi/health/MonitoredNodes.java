@@ -30,6 +30,7 @@ final class MonitoredNodes implements Clock {
     long loadPerMilli;
     long bytesPerMilli = 200_000;
     long fsync = 2;
+    long nextSegment; // its next write also creates a file of that size
     boolean hangs;
     boolean pausesToCollect;
 
@@ -46,7 +47,8 @@ final class MonitoredNodes implements Clock {
           new HealthMonitor(
               new HealthMonitor.Surroundings(
                   MonitoredNodes.this,
-                  (delay, task) -> after(delay.toMillis(), () -> collecting(delay.toMillis(), task)),
+                  (delay, task) ->
+                      after(delay.toMillis(), () -> collecting(delay.toMillis(), task)),
                   Runnable::run,
                   () -> collected * 1_000_000,
                   changed -> changes.add(changed.sick())),
@@ -73,6 +75,8 @@ final class MonitoredNodes implements Clock {
       loadedAt = network.now();
       long bytes = Math.min(backlog, 4 << 20);
       backlog -= bytes;
+      bytes += nextSegment;
+      nextSegment = 0;
       if (bytes == 0) {
         after(50, this::write);
       } else {

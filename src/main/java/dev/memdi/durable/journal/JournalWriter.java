@@ -109,7 +109,6 @@ final class JournalWriter extends AbstractActor {
   private void submit(JournalRequest request) {
     if (request instanceof JournalRequest.Write write) {
       load.journalBytes.addAndGet(write.bytes());
-      writes.wrote(write.bytes());
     }
     try {
       segments().submit(request);
@@ -178,6 +177,7 @@ final class JournalWriter extends AbstractActor {
               salts::nextLong,
               this::after,
               log::warning,
+              writes::wrote,
               packer(disk).andThen(_ -> tellShares()));
       segments = known;
     }

@@ -8,6 +8,7 @@ import dev.memdi.durable.disk.SegmentName;
 import java.io.IOException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,13 +37,16 @@ final class SegmentFiles {
 
   private final Disk disk;
   private final Turns turns;
+  private final LongConsumer writing;
   private final LongSupplier salts;
   private final long segmentBytes;
   private long lastNumber;
 
-  SegmentFiles(Disk disk, Turns turns, LongSupplier salts, long segmentBytes) {
+  SegmentFiles(
+      Disk disk, Turns turns, LongConsumer writing, LongSupplier salts, long segmentBytes) {
     this.disk = disk;
     this.turns = turns;
+    this.writing = writing;
     this.salts = salts;
     this.segmentBytes = segmentBytes;
   }
@@ -60,6 +64,7 @@ final class SegmentFiles {
     var header = header();
     String name = SegmentName.plain(header.number());
     long capacity = Math.max(segmentBytes, SegmentHeader.BYTES + bytes);
+    writing.accept(capacity);
     DiskFile file;
     try {
       file = disk.create(name, capacity);

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
@@ -24,6 +25,7 @@ final class SegmentedLog {
 
   private final Disk disk;
   private final Consumer<String> warnings;
+  private final LongConsumer writing; // gets the size of each write before it begins
   private final SegmentFiles files;
   private final Appender appender;
   private final Consumer<Segment> compressor;
@@ -42,10 +44,12 @@ final class SegmentedLog {
       LongSupplier salts,
       SegmentFiles.Turns turns,
       Consumer<String> warnings,
+      LongConsumer writing,
       Consumer<Segment> compressor) {
     this.disk = disk;
     this.warnings = warnings;
-    this.files = new SegmentFiles(disk, turns, salts, limits.segmentBytes());
+    this.writing = writing;
+    this.files = new SegmentFiles(disk, turns, writing, salts, limits.segmentBytes());
     this.appender = new Appender(files, limits, () -> catalog);
     this.compressor = compressor;
   }
@@ -133,7 +137,10 @@ final class SegmentedLog {
   /** Returns whether the request still needs an answer. */
   private boolean take(JournalRequest request) throws IOException {
     return switch (request) {
-      case JournalRequest.Write write -> appender.write(write);
+      case JournalRequest.Write write -> {
+        writing.accept(write.bytes());
+        yield appender.write(write);
+      }
       case JournalRequest.Delete delete -> appender.delete(delete);
       case JournalRequest.Drop drop -> {
         appender.carry(drop.segment());

@@ -28,7 +28,7 @@ public final class HealthJudge {
   private static final long HUNG_WRITE = SECOND;
   private static final long SLOW_WRITE = 50 * MILLI;
   private static final long BUSY_PERCENT = 70;
-  private static final long LATE_PERCENT = 30;
+  private static final long LATE_PERCENT = 25;
   private static final long SLOW_FOR = 5 * SECOND;
   private static final long STARVED_FOR = 8 * SECOND;
 
@@ -48,7 +48,7 @@ public final class HealthJudge {
 
   private final Map<Sickness, String> worse = new EnumMap<>(Sickness.class); // with the evidence
   private Optional<Verdict> verdict = Optional.empty();
-  private Vitals own = new Vitals(0, 0, 0, 0, 0, 0, 0);
+  private Vitals own = new Vitals(0, 0, 0, 0, 0, 0, 0, 0, 0);
   private Optional<Vitals> asking = Optional.empty(); // the own ones at that time
   private long tickedAt;
   private long askedAt;
@@ -122,7 +122,7 @@ public final class HealthJudge {
     }
     compare(
         SLOW_DISK,
-        peers.stream().filter(peer -> peer.mean() > 0 || !copes(peer, mine)).toList(),
+        peers.stream().filter(peer -> peer.longest() > 0).toList(),
         peer -> peer.mean() > 0 && RATIO * moreBytes(mine, peer) * peer.mean() <= mine.mean(),
         "a write takes " + mine.mean() / MILLI + " ms, theirs %d ms",
         peer -> peer.mean() / MILLI);
@@ -135,8 +135,10 @@ public final class HealthJudge {
     decide(now);
   }
 
-  private static boolean copes(Vitals peer, Vitals mine) {
-    return RATIO * peer.longest() <= mine.open();
+  /** Nodes make large writes, such as of a new segment, at different times. */
+  private boolean copes(Vitals peer, Vitals mine) {
+    long forThatSize = isStalled() ? 0 : peer.perMebibyte() * (mine.openBytes() >> 20);
+    return Math.max(RATIO * peer.longest(), 2 * forThatSize) <= mine.open();
   }
 
   /** Whether the peer's disk has worked during this node's open write. An idle one can't tell. */
@@ -163,7 +165,8 @@ public final class HealthJudge {
   }
 
   private void decide(long now) {
-    Optional<Verdict> found = diagnosis().map(cause -> new Verdict(cause, evidence(cause)));
+    Optional<Verdict> found =
+        diagnosis().map(cause -> new Verdict(cause, worse.getOrDefault(cause, "")));
     if (verdict.isEmpty() && found.isPresent()) {
       boolean hasReturned = now - changedAt < 2 * LONGEST_RECOVERY;
       recovery = hasReturned ? Math.min(2 * recovery, LONGEST_RECOVERY) : FIRST_RECOVERY;
@@ -186,10 +189,6 @@ public final class HealthJudge {
       return Optional.of(STARVED);
     }
     return Optional.of(SLOW_DISK).filter(cause -> worse.containsKey(cause) && slowFor == SLOW_FOR);
-  }
-
-  private String evidence(Sickness cause) {
-    return worse.getOrDefault(cause, "");
   }
 
   private void change(Optional<Verdict> next, long now) {

@@ -17,6 +17,12 @@ public final class VitalsMeter {
   /** Timers are late by less without any cause. */
   private static final long MIN_LATE = Duration.ofMillis(30).toNanos();
 
+  /** The time of such a write depends on the disk's bandwidth. */
+  private static final long LARGE_BYTES = 4 << 20;
+
+  /** The first writes of a process also load classes, so only their stall counts. */
+  private static final int COLD_WRITES = 4;
+
   /** The sums of the time between two ticks, or of several such spans. */
   private static final class Span {
     long end;
@@ -46,6 +52,9 @@ public final class VitalsMeter {
   private long tickedAt;
   private long latestWrite;
   private long open;
+  private long openBytes;
+  private long perMebibyte;
+  private long finished;
 
   public VitalsMeter(long now) {
     tickedAt = now;
@@ -62,6 +71,11 @@ public final class VitalsMeter {
     current.writes++;
     current.longest = Math.max(current.longest, now - begunAt);
     latestWrite = Math.max(latestWrite, begunAt);
+    if (openBytes >= LARGE_BYTES) {
+      perMebibyte = (now - begunAt) / (openBytes >> 20);
+    }
+    openBytes = 0;
+    finished++;
   }
 
   /** That write has failed, or needed no fsync. So it says nothing on the disk's speed. */
@@ -72,6 +86,7 @@ public final class VitalsMeter {
   /** A log or a snapshot has given that much to the disk. */
   public void wrote(long bytes) {
     current.bytes += bytes;
+    openBytes += bytes;
   }
 
   /**
@@ -105,10 +120,13 @@ public final class VitalsMeter {
   }
 
   public Vitals vitals(long now) {
+    boolean isCold = finished < COLD_WRITES && open < HealthJudge.STALL.toNanos();
     return new Vitals(
         100 * window.starved / Math.max(WINDOW, window.length),
         100 * window.busy / Math.max(WINDOW / 2, window.length - window.paused),
-        Math.min(open, age(now)),
+        isCold ? 0 : Math.min(open, age(now)),
+        openBytes,
+        perMebibyte,
         Math.max(Math.max(window.longest, current.longest), age(now)),
         window.writes == 0 ? 0 : Math.max(1, window.busy / window.writes),
         now - latestWrite,

@@ -3,13 +3,13 @@ package dev.memdi.durable.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import dev.memdi.durable.disk.ObservedWrites;
-import dev.memdi.testing.Await;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.disk.DiskSetup;
+import dev.memdi.durable.disk.ObservedWrites;
 import dev.memdi.durable.disk.SegmentName;
 import dev.memdi.durable.disk.SnapshotName;
 import dev.memdi.durable.disk.Stamps;
+import dev.memdi.testing.Await;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

@@ -86,6 +86,7 @@ final class LogDriver {
               }
             },
             warnings::add,
+            _ -> {},
             cold::add);
   }
 
