@@ -2,7 +2,9 @@ package dev.memdi.raft;
 
 import dev.memdi.api.Answers;
 import dev.memdi.api.codec.Allowance;
+import dev.memdi.raft.core.Progress;
 import dev.memdi.raft.core.RaftCore;
+import dev.memdi.raft.core.Role;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.store.PublishedTable;
 import java.util.LinkedHashMap;
@@ -11,8 +13,9 @@ import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Reports to the edges that a replica's store runs a long command. They then wait, and do not
- * retry. A replica that is cut off from its shard reports nothing, so their requests time out.
+ * Reports to the edges that a replica's store runs a long command, or that commits wait for a voter
+ * that catches up. They then wait, and do not retry. A replica that is cut off from its shard
+ * reports nothing, so their requests time out.
  */
 final class BusyReports {
   /** An edge with a request in flight retries it within this time, unless it gets reports. */
@@ -22,6 +25,9 @@ final class BusyReports {
   private final CoreDriver driver;
   private final Answers report;
   private final Map<ActorRef<Answers>, long[]> edges = new LinkedHashMap<>(); // last contacts
+  private long commit; // at the last heartbeat
+  private long unstalledAt; // when no entry had waited for a whole heartbeat interval
+  private long caughtUp; // the entries and chunks that the lagging voters had at the last heartbeat
 
   /**
    * @param thread runs tasks on the thread that calls this object
@@ -68,6 +74,35 @@ final class BusyReports {
         contact[0] = now;
         environment.sender().send(edge, report, MessageSize.of(report));
       });
+    }
+  }
+
+  /** After another voter has stopped, the majority may need one that lags by many seconds. */
+  void reportCatchUp() {
+    RaftCore core = driver.core();
+    long now = environment.clock().nanos();
+    long before = caughtUp;
+    caughtUp = 0;
+    if (core.role() instanceof Role.Leader leader
+        && core.commit() == commit
+        && commit < core.log().lastIndex()) {
+      leader
+          .peers()
+          .forEach((id, peer) -> {
+            if (core.configuration().isVoter(id) && peer.match() < commit) {
+              caughtUp += peer.match();
+              caughtUp +=
+                  peer.mode() instanceof Progress.Mode.Installing it ? it.acknowledged() : 0;
+            }
+          });
+    } else {
+      commit = core.commit();
+      unstalledAt = now;
+    }
+    if (before > 0
+        && caughtUp > before
+        && now - unstalledAt > core.parameters().quorumNanos() / 2) {
+      send(() -> {});
     }
   }
 

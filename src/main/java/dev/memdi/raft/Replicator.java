@@ -411,6 +411,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
     writeAdmission.reportLargeEntries(driver.noteTransfers());
     maintenance.heartbeat();
     writeAdmission.reviewEviction();
+    busy.reportCatchUp();
     if (driver.pressure().takeProgressOfHugeFlush()) {
       busy.send(() -> {}); // to clients, that flush is a part of the long command
     }
