@@ -45,6 +45,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -102,6 +103,9 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   /** The node stops. {@code then} runs when its sessions have confirmed or returned all pops. */
   public record SettlePops(Runnable then) implements Command {}
+
+  /** Sends {@link ShardSession.Finish} to all sessions. One that expects an outcome suffices. */
+  public record FinishRequests(Consumer<Boolean> expectsOutcome) implements Command {}
 
   /**
    * The replica assignments, by the number of the shard. A shard without one may be on any nodes.
@@ -289,6 +293,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       case SettlePops(Runnable then) ->
           BlockedClients.drain(
               keyspaces.shards().map(ShardSpawner.ShardActors::session).toList(), then);
+      case FinishRequests finish -> finishRequests(finish.expectsOutcome());
       case Settle settle ->
           getContext()
               .spawnAnonymous(
@@ -368,6 +373,16 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       forwardView();
     }
     catalog.ifPresent(present -> present.writer().tell(keyspaces.held()));
+  }
+
+  private void finishRequests(Consumer<Boolean> expectsOutcome) {
+    CompletableFuture<Boolean> any = CompletableFuture.completedFuture(false);
+    for (ShardSpawner.ShardActors shard : keyspaces.shards().toList()) {
+      CompletableFuture<Boolean> one = new CompletableFuture<>();
+      shard.session().tell(new ShardSession.Finish(one::complete));
+      any = any.thenCombine(one, Boolean::logicalOr);
+    }
+    var _ = any.thenAccept(expectsOutcome);
   }
 
   private void forwardView() {

@@ -2,6 +2,7 @@ package dev.memdi.node;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Status;
+import dev.memdi.routing.LastRequests;
 import dev.memdi.routing.Primary;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,9 @@ record PlannedStop(
   private static final Duration POPS_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
+  /** From the start of the stop. The later steps need the rest of {@link ProcessHalt}'s time. */
+  private static final Duration REQUESTS_TIMEOUT = Duration.ofSeconds(15);
+
   /**
    * Registers the steps of the stop: confirm pops first, since the other nodes may stop as well,
    * then transfer all leaderships, and fsync the logs last.
@@ -41,9 +45,12 @@ record PlannedStop(
         .addTask(
             CoordinatedShutdown.PhaseBeforeServiceUnbind(),
             "memdi-hands-over",
-            () ->
-                CompletableFuture.allOf(settlePops(FIRST_POPS_TIMEOUT), handOverPrimary())
-                    .thenCompose(_ -> transferLeaderships()));
+            () -> {
+              long deadline = System.nanoTime() + REQUESTS_TIMEOUT.toNanos();
+              LastRequests.of(system).finishBy(() -> finishRequests(deadline - System.nanoTime()));
+              return CompletableFuture.allOf(settlePops(FIRST_POPS_TIMEOUT), handOverPrimary())
+                  .thenCompose(_ -> transferLeaderships());
+            });
     CoordinatedShutdown.get(system)
         .addTask(CoordinatedShutdown.PhaseServiceStop(), "memdi-settles", this::settle);
   }
@@ -54,6 +61,12 @@ record PlannedStop(
    */
   private CompletionStage<Done> settle() {
     return settlePops(POPS_TIMEOUT).thenCompose(_ -> settleReplicas());
+  }
+
+  private CompletionStage<Boolean> finishRequests(long nanosLeft) {
+    CompletableFuture<Boolean> waits = new CompletableFuture<>();
+    guardian.tell(new NodeGuardian.FinishRequests(busy -> waits.complete(busy && nanosLeft > 0)));
+    return waits.completeOnTimeout(false, nanosLeft, TimeUnit.NANOSECONDS);
   }
 
   private CompletableFuture<Done> settlePops(Duration timeout) {

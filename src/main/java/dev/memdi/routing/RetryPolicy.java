@@ -34,6 +34,9 @@ final class RetryPolicy {
   /** A message to a dead node is in transit too, for a while after each attempt. */
   private static final int MAX_LOST_IN_TRANSIT = 3;
 
+  /** Covers a change of the leader and a late retry, whatever timeout a client has chosen. */
+  private static final long STOP_NANOS = 5_000_000_000L;
+
   private RetryPolicy() {}
 
   /** Whether its deadline has passed, and neither a hold nor the shard's progress extends it. */
@@ -58,12 +61,23 @@ final class RetryPolicy {
             && progress.reportedWithin(Progress.TRANSFER, valid, now));
   }
 
+  /** A new leader needs time, and small bursts overtake large ones. So these count for a while. */
   private static boolean isQueued(PendingOperation pending, ShardProgress progress, long now) {
     long timeout = pending.request().timeout().toNanos();
     return progress.inQueueOf(pending).isAheadOf(pending.arrivedAt(), timeout, now)
+        || (pending.unresolved() <= MAX_LOST_IN_TRANSIT
+            && (progress.ofWrites().isAheadOf(now, timeout, now)
+                || progress.reportedWithin(Progress.NEW_LEADER, timeout, now)))
         || progress.ofWrites().isAheadOf(pending.arrivedAt(), timeout, now) // these delay reads too
         || (pending.operation() instanceof Operation.Exec
             && progress.reportedWithin(Progress.QUEUE, timeout, now));
+  }
+
+  /** Whether a stopping node waits for it: it is recent, or its shard still answers or works. */
+  static boolean delaysStop(PendingOperation pending, ShardProgress progress, long now) {
+    return now - pending.arrivedAt() < STOP_NANOS
+        || progress.ofWrites().isAheadOf(now, STOP_NANOS, now)
+        || progress.reportedWithin(Progress.LONG_COMMAND, REPORT_VALID_NANOS, now);
   }
 
   /** Whether an operation in flight is probably lost, while its session has that many bytes. */

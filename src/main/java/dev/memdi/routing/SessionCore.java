@@ -36,6 +36,8 @@ final class SessionCore {
   /** The timeout of a write whose outcome must be known, since it may hold a popped element. */
   static final Duration FOREVER = Duration.ofDays(36_500);
 
+  static final Refusal STOPS = new Refusal.Unavailable("this node stops");
+
   private final int shard;
   private final Latencies latencies;
   private final ClientMemory memory;
@@ -225,7 +227,7 @@ final class SessionCore {
     progress.record(report, now);
     List<PendingOperation> delayed =
         switch (report) {
-          case QUEUE -> List.of();
+          case QUEUE, NEW_LEADER -> List.of();
           case LOCK -> requests.writes();
           case LONG_COMMAND, TRANSFER -> requests.all();
         };
@@ -334,6 +336,21 @@ final class SessionCore {
           new Submission(read.request().of(control.emptyOperation()), _ -> {}).with(control);
       requests.replace(read, new PendingOperation(cancel, 0, Size.SMALL, now));
     }
+  }
+
+  /**
+   * Refuses this node's writes that no leader can have accepted, since the node stops. A Java
+   * client retries its own elsewhere. Returns whether another operation may soon be answered.
+   */
+  boolean finish(long now) {
+    requests
+        .remove(it ->
+            it.isWrite()
+                && it.unresolved() == 0
+                && it.session() == PendingOperation.OWN
+                && it.size() != Size.COORDINATION)
+        .forEach(it -> requests.refuse(it, STOPS));
+    return requests.all().stream().anyMatch(it -> RetryPolicy.delaysStop(it, progress, now));
   }
 
   /** Completes all operations, since their keyspace was dropped. */

@@ -9,6 +9,8 @@ final class ShardProgress {
   enum Progress {
     /** The queue of the leader or of its coordinator moves. */
     QUEUE,
+    /** The shard has elected a leader. The local replica reports this. */
+    NEW_LEADER,
     /** The holder of a lock still works, or a client pause continues. */
     LOCK,
     /** The shard runs a long command, and answers after it. */

@@ -26,6 +26,7 @@ import dev.memdi.raft.Replicator;
 import dev.memdi.raft.ShardReplica;
 import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.routing.ShardProgress.Progress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -66,6 +67,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
           Assigned,
           Dropped,
           Removed,
+          Finish,
           Ended,
           Answered,
           Rejected,
@@ -122,6 +124,13 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
 
   /** The generation of this shard was dropped, and its keyspace continues. */
   public record Removed(Refusal refusal) implements Command {}
+
+  /**
+   * The node stops: the session refuses the requests that wait here.
+   *
+   * @param expectsOutcome gets whether a request is in flight that the shard will probably answer
+   */
+  public record Finish(Consumer<Boolean> expectsOutcome) implements Command {}
 
   private record Ended() implements Command {}
 
@@ -281,6 +290,11 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
         core.removed(refusal);
         return end(refusal);
       }
+      case Finish(var expectsOutcome) -> {
+        sendWaiting();
+        backlog.refuseAll(SessionCore.STOPS);
+        expectsOutcome.accept(core.finish(clock.nanos()));
+      }
       case Ended _ -> {}
     }
     return this;
@@ -413,6 +427,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     hasHadLeader |= change.leader().isPresent();
     if (search.replicaReported(change, clock.nanos())) {
       core.requests().retry(_ -> true); // the previous leader may have lost them
+      change.leader().ifPresent(_ -> core.reported(Progress.NEW_LEADER, clock.nanos()));
       blocked.resendPolls();
       sendWaiting();
     }
@@ -425,7 +440,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
             .leader()
             .filter(leader -> sender.bytesInFlight(refs.replicator(leader)) > 0)
             .isPresent()) {
-      core.reported(ShardProgress.Progress.TRANSFER, now);
+      core.reported(Progress.TRANSFER, now);
     }
     core.expire(now);
     backlog.reviewPaused();
@@ -484,6 +499,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
               read.whenDone().accept(new Copies(read.voters().size(), List.of()));
           case Raise raise -> raise.whenDone().accept(Optional.of(refusal));
           case ReadLog read -> read.whenDone().accept(LogPage.of(LogPage.Status.SILENT));
+          case Finish finish -> finish.expectsOutcome().accept(false);
           case BlockedClients.Drain drain -> drain.then().run();
           case Ended _ -> {
             return Behaviors.stopped();

@@ -347,6 +347,57 @@ class SessionCoreTest {
   }
 
   @Test
+  void stopRefusesOnlyWritesThatNoLeaderCanHaveAccepted() {
+    List<Outcome> outcomes = new ArrayList<>();
+    Request set = pop().of(Operation.Set.of(Key.utf8("k"), Bytes.utf8("v")));
+    assertThat(core.add(new Submission(set, outcomes::add), 0)).isEmpty();
+    sent(0);
+    assertThat(core.add(new Submission(set, outcomes::add), 0)).isEmpty();
+    core.requests().notAccepted(sent(0));
+
+    assertThat(core.finish(MILLI)).isTrue();
+    assertThat(outcomes).containsExactly(new Outcome.Refused(SessionCore.STOPS));
+    assertThat(core.requests().writes()).singleElement().matches(PendingOperation::isInFlight);
+  }
+
+  @Test
+  void patientWriteGetsItsWholeTimeoutAtEachOfAFewNewLeaders() {
+    List<Outcome> outcomes = new ArrayList<>();
+    Operation set = Operation.Set.of(Key.utf8("k"), Bytes.utf8("v"));
+    assertThat(core.add(new Submission(pop().of(set).patiently(), outcomes::add), 0)).isEmpty();
+
+    for (long millis = 4900; millis <= 4 * 4900; millis += 4900) {
+      core.expire(millis * MILLI);
+      assertThat(outcomes).isEmpty();
+      core.requests().retry(_ -> true);
+      core.reported(ShardProgress.Progress.NEW_LEADER, millis * MILLI);
+      sent(millis);
+    }
+    core.expire((4 * 4900 + 100) * MILLI);
+    assertThat(outcomes).singleElement().isInstanceOf(Outcome.Unknown.class);
+  }
+
+  /** Small bursts take the link, and large ones the remoting. */
+  @Test
+  void patientWriteThatOthersOvertakeGetsAFewRetries() {
+    List<Outcome> outcomes = new ArrayList<>();
+    Operation set = Operation.Set.of(Key.utf8("k"), Bytes.utf8("v"));
+    assertThat(core.add(new Submission(pop().of(set).patiently(), outcomes::add), 0)).isEmpty();
+    assertThat(core.add(new Submission(pop().of(set), _ -> {}), MILLI)).isEmpty();
+    sent(1);
+    answerAt(4900, 2, new Outcome.Unknown("any outcome"));
+
+    for (int attempt = 1; attempt <= 3; attempt++) {
+      core.expire(6000 * MILLI);
+      assertThat(outcomes).isEmpty();
+      core.requests().retry(_ -> true);
+      sent(6000);
+    }
+    core.expire(6000 * MILLI);
+    assertThat(outcomes).singleElement().isInstanceOf(Outcome.Unknown.class);
+  }
+
+  @Test
   void readForARequestThatHasItsMemoryHasNoAllowance() {
 
     assertThat(

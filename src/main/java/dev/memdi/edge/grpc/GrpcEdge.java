@@ -12,6 +12,7 @@ import dev.memdi.edge.grpc.data.StorageService;
 import dev.memdi.edge.grpc.server.GrpcBackend;
 import dev.memdi.edge.grpc.server.GrpcServer;
 import dev.memdi.routing.ClientMemory;
+import dev.memdi.routing.LastRequests;
 import dev.memdi.routing.Routers;
 import dev.memdi.tls.Tls;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -84,7 +85,10 @@ public final class GrpcEdge {
     shutdown.addTask(
         CoordinatedShutdown.PhaseServiceRequestsDone(),
         "memdi-grpc-ends",
-        () -> server.end(ENDS_WITHIN));
+        () ->
+            LastRequests.of(system)
+                .await(server::isIdle)
+                .thenCompose(_ -> server.end(ENDS_WITHIN)));
     return server.address();
   }
 }

@@ -49,6 +49,7 @@ import dev.memdi.edge.http.server.Sockets;
 import dev.memdi.edge.http.server.UnguardedServices;
 import dev.memdi.edge.http.watch.WatchRoute;
 import dev.memdi.routing.ClientMemory;
+import dev.memdi.routing.LastRequests;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.generation.RefusingRouter;
@@ -69,10 +70,7 @@ import org.apache.pekko.http.javadsl.settings.ServerSettings;
 
 /** Starts and stops the HTTP server of a node. */
 public final class HttpEdge {
-  /**
-   * How long a node that shuts down still answers on its open connections. With the next time, it
-   * must be shorter than a phase of Pekko's coordinated shutdown (5 s).
-   */
+  /** How long a node that shuts down still answers on its open connections. */
   private static final Duration DRAINS_WITHIN = Duration.ofSeconds(3);
 
   /** How long the remaining connections then get to end. Watches never end by themselves. */
@@ -180,6 +178,7 @@ public final class HttpEdge {
                 server
                     .unbind(drain::announce)
                     .thenCompose(unbound -> drain.begin(DRAINS_WITHIN))
+                    .thenCompose(drained -> LastRequests.of(system).await(drain::isIdle))
                     .thenCompose(drained -> server.terminate(STOPS_WITHIN)));
   }
 

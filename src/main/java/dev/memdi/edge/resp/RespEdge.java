@@ -12,6 +12,7 @@ import dev.memdi.edge.resp.cluster.Sentinels;
 import dev.memdi.edge.resp.command.server.SentinelPort;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
+import dev.memdi.routing.LastRequests;
 import dev.memdi.tls.ClientTls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -46,7 +47,7 @@ import org.slf4j.LoggerFactory;
 public final class RespEdge {
   private static final Logger LOG = LoggerFactory.getLogger(RespEdge.class);
 
-  // Two phases of Pekko's coordinated shutdown take 5 s each: the first has the next two times.
+  // The first phase of Pekko's coordinated shutdown takes 5 s: it has the next two times.
 
   /** How long a stopping primary waits for its successor before it ends connections. */
   private static final Duration HANDS_OVER_WITHIN = Duration.ofMillis(1500);
@@ -267,7 +268,10 @@ public final class RespEdge {
         "memdi-resp-drains",
         () -> handOver().thenCompose(this::drain));
     // before HTTP ends, since a load balancer cuts the connections of a node without health checks
-    shutdown.addTask(CoordinatedShutdown.PhaseServiceUnbind(), "memdi-resp-ends", this::end);
+    shutdown.addTask(
+        CoordinatedShutdown.PhaseServiceUnbind(),
+        "memdi-resp-ends",
+        () -> end(LastRequests.of(system)));
   }
 
   /** A client that loses its connection asks the Sentinels, which must name another node. */
@@ -295,10 +299,10 @@ public final class RespEdge {
   }
 
   /**
-   * Ends the remaining connections. Each ends when its started commands are answered. After the
-   * deadline, the remaining commands get the reply that their outcome is unknown.
+   * Ends the remaining connections. Each ends when its started commands are answered. If their
+   * shards do not answer, the remaining commands get the reply that their outcome is unknown.
    */
-  private CompletionStage<Done> end() {
+  private CompletionStage<Done> end(LastRequests last) {
     ending = true;
     connections.forEach(channel -> onConnection(channel, GracefulClose::afterReceived));
     return closed(FINISHES_WITHIN)
@@ -306,6 +310,7 @@ public final class RespEdge {
           connections.forEach(channel -> onConnection(channel, GracefulClose::afterAnswers));
           return closed(ENDS_WITHIN);
         })
+        .thenCompose(over -> last.await(connections::isEmpty))
         .thenCompose(over -> {
           connections.forEach(channel ->
               onConnection(channel, close -> close.withoutAnswers("the node has stopped")));

@@ -7,14 +7,17 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.api.Outcome;
 import dev.memdi.link.LoopExecutor;
+import dev.memdi.routing.LastRequests;
 import dev.memdi.routing.Routers;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -29,26 +32,16 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 class HttpPlannedStopTest {
   private final HeldRouter router = new HeldRouter();
+  private final ActorSystem<Void> system =
+      ActorSystem.create(
+          Behaviors.empty(),
+          "stop",
+          ConfigFactory.parseString("pekko.actor.provider = local")
+              .withFallback(ConfigFactory.load()));
 
   @Test
   void aStoppingServerAnswersWithConnectionClose() throws Exception {
-    ActorSystem<Void> system =
-        ActorSystem.create(
-            Behaviors.empty(),
-            "stop",
-            ConfigFactory.parseString("pekko.actor.provider = local")
-                .withFallback(ConfigFactory.load()));
-    InetSocketAddress address =
-        HttpEdge.serve(
-                system,
-                LoopExecutor.ownThreads(system),
-                HttpEdgeFixture.SETTINGS,
-                new Routers(List.of(router)),
-                new FakeAdministration(),
-                FixedAccess.OPEN,
-                new PrometheusMeterRegistry(PrometheusConfig.DEFAULT))
-            .toCompletableFuture()
-            .get(30, TimeUnit.SECONDS);
+    InetSocketAddress address = serve();
     try (RawHttpClient busy = new RawHttpClient(address);
         RawHttpClient next = new RawHttpClient(address)) {
       next.send(RawHttpClient.GET);
@@ -72,6 +65,42 @@ class HttpPlannedStopTest {
       assertThat(busy.isAtEnd()).isTrue();
       stopped.toCompletableFuture().get(20, TimeUnit.SECONDS);
     }
+  }
+
+  @Test
+  void requestThatOutlastsTheDrainIsAnsweredWhileItsSessionExpectsAnOutcome() throws Exception {
+    try (RawHttpClient busy = new RawHttpClient(serve())) {
+      busy.send(RawHttpClient.GET);
+      Consumer<Outcome> inFlight = router.held.take();
+      AtomicInteger polls = new AtomicInteger();
+      LastRequests.of(system)
+          .finishBy(() -> {
+            if (polls.incrementAndGet() == 3) {
+              HeldRouter.answer(inFlight);
+            }
+            return CompletableFuture.completedStage(true);
+          });
+
+      CompletionStage<Done> stopped =
+          CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.unknownReason());
+
+      assertThat(busy.answer().isLast()).isTrue();
+      assertThat(polls).hasValueGreaterThanOrEqualTo(3);
+      stopped.toCompletableFuture().get(20, TimeUnit.SECONDS);
+    }
+  }
+
+  private InetSocketAddress serve() throws Exception {
+    return HttpEdge.serve(
+            system,
+            LoopExecutor.ownThreads(system),
+            HttpEdgeFixture.SETTINGS,
+            new Routers(List.of(router)),
+            new FakeAdministration(),
+            FixedAccess.OPEN,
+            new PrometheusMeterRegistry(PrometheusConfig.DEFAULT))
+        .toCompletableFuture()
+        .get(30, TimeUnit.SECONDS);
   }
 
   /**

@@ -155,6 +155,10 @@ final class ConnectionGate implements InternalProtocolNegotiator.ProtocolNegotia
     return closed.completeOnTimeout(Done.getInstance(), within.toMillis(), TimeUnit.MILLISECONDS);
   }
 
+  boolean isEmpty() {
+    return channels.isEmpty();
+  }
+
   /** Closes all sockets, past gRPC's handler, which would wait for their clients. */
   void cut() {
     for (Channel channel : channels) {

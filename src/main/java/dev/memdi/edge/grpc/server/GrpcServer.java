@@ -122,6 +122,10 @@ public final class GrpcServer {
             Done.getInstance(), within.plus(LAST_MOMENT).toMillis(), TimeUnit.MILLISECONDS);
   }
 
+  public boolean isIdle() {
+    return gate.isEmpty();
+  }
+
   /**
    * Ends the calls that are still open after {@code within}, each with a status. {@link
    * Server#shutdownNow} would reset them, and no client would learn which writes may be done.

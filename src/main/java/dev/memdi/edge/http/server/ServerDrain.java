@@ -80,6 +80,10 @@ public final class ServerDrain {
     return begun;
   }
 
+  public boolean isIdle() {
+    return inFlight.get() == 0;
+  }
+
   /** Starts the drain; completes when it is over, or after {@code within}. */
   public CompletionStage<Done> begin(Duration within) {
     announce();
