@@ -55,9 +55,13 @@ public final class ClusterDiagnosis {
           Finding.Kind.TOO_MANY_CLIENTS,
           Finding.Kind.CERTIFICATE_EXPIRED);
 
-  /** Findings that say why a node is no member, so they come before its silence. */
-  private static final Set<Finding.Kind> OF_OUTSIDERS =
-      EnumSet.of(Finding.Kind.WRONG_DIRECTORY, Finding.Kind.NOT_JOINED, Finding.Kind.OLD_RELEASE);
+  /** Findings that say why a node is no member or is late, so they come before its silence. */
+  private static final Set<Finding.Kind> CAUSES =
+      EnumSet.of(
+          Finding.Kind.WRONG_DIRECTORY,
+          Finding.Kind.NOT_JOINED,
+          Finding.Kind.OLD_RELEASE,
+          Finding.Kind.NODE_SICK);
 
   /**
    * The results of a status query, beyond members and shards.
@@ -138,7 +142,7 @@ public final class ClusterDiagnosis {
     addStuck(stuck);
     evidence.freezes().forEach(this::addFreeze);
     Predicate<Finding> isUrgent =
-        finding -> !finding.keyspaces().isEmpty() || OF_OUTSIDERS.contains(finding.kind());
+        finding -> !finding.keyspaces().isEmpty() || CAUSES.contains(finding.kind());
     findings.stream()
         .filter(isUrgent)
         .filter(finding -> finding.kind() != Finding.Kind.NO_LEADER || stuck.isEmpty())

@@ -156,7 +156,9 @@ class ProbeTest {
     ClusterReport own = new ClusterReport(3, view, Map.of(node.id(), node));
 
     assertThat(health.ofCluster(view, new TreeSet<>(), own, 3, Map.of()).problems())
-        .anyMatch(it -> it.startsWith("b: ") && it.contains(Sickness.STARVED.text()));
+        .containsSubsequence(
+            "b: its process gets too little CPU time, so this node is sick and gives way; repair its machine, or stop it",
+            "b, c do not answer");
   }
 
   @Test
