@@ -213,6 +213,9 @@ final class CoreDriver {
   }
 
   private boolean mayReceive(Message.FromLeader message) {
+    if (message instanceof Message.SnapshotChunk && log.isPresent() && log.get().isStalled()) {
+      return false; // one snapshot after the other would wait in the heap for a disk that hangs
+    }
     long arriving = snapshots.arrivingBytes();
     MemoryAccount account = environment.caches().account();
     boolean lacksMemory =

@@ -218,6 +218,11 @@ public final class LogWriter {
     return writeAhead.unwrittenBytes();
   }
 
+  /** Whether the log has not confirmed a write for a lease. */
+  public boolean isStalled() {
+    return writeAhead.isOpenFor(core.parameters().leaseNanos(), clock.nanos());
+  }
+
   /** Whether a snapshot is being written, which keeps the values of its view alive. */
   public boolean holdsView() {
     return onDisk.isSaving();

@@ -185,8 +185,11 @@ public final class WriteAhead {
   }
 
   private boolean lagsTooFar(Lag max, long now) {
-    return unwrittenBytes() > max.bytes()
-        || (inFlight.isPresent() && now - inFlightSince > max.nanos());
+    return unwrittenBytes() > max.bytes() || isOpenFor(max.nanos(), now);
+  }
+
+  boolean isOpenFor(long nanos, long now) {
+    return inFlight.isPresent() && now - inFlightSince > nanos;
   }
 
   /** Whether all changes are confirmed. Snapshots that no effect waits for don't count. */
