@@ -19,6 +19,7 @@ import dev.memdi.raft.request.SeenBursts;
 import dev.memdi.store.BurstDryRun;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.Store;
+import dev.memdi.store.WriteThrottle;
 import dev.memdi.store.capacity.ShardPressure;
 import dev.memdi.store.capacity.ShardPressure.Admission;
 import java.time.Duration;
@@ -143,7 +144,13 @@ final class WriteAdmission {
   }
 
   private boolean lacksMemoryFor(Replicator.Write write) {
-    return memory.delays(write.burst().bytes().length()) || waitsForCopy(write);
+    return delays(write.burst().bytes().length()) || waitsForCopy(write);
+  }
+
+  /** A write that outruns a resharding waits like one that lacks memory. */
+  private boolean delays(int bytes) {
+    WriteThrottle throttle = table.throttle();
+    return (throttle != null && throttle.holds()) || memory.delays(bytes);
   }
 
   private boolean waitsForCopy(Replicator.Write write) {
@@ -205,7 +212,7 @@ final class WriteAdmission {
     while (!delayed.isEmpty() && !mustWait(delayed.element(), admission)) {
       Replicator.Write write = delayed.element().write;
       int bytes = write.burst().bytes().length();
-      boolean lacksMemory = batcher.takesWrites() && memory.delays(bytes);
+      boolean lacksMemory = batcher.takesWrites() && delays(bytes);
       // A huge write of another node waits there, since that node has a copy anyway.
       boolean returns = memory.isHuge(bytes) && write.replyTo().path().address().hasGlobalScope();
       if ((lacksMemory && !returns && !batcher.isTooLong(2 * (now - delayed.element().since)))
@@ -284,6 +291,10 @@ final class WriteAdmission {
 
   private void admit(Replicator.Write write) {
     BurstContent content = BurstContent.of(write.burst());
+    WriteThrottle throttle = table.throttle();
+    if (throttle != null) {
+      throttle.admitted(write.burst().bytes().length());
+    }
     if (!batcher.takesWrites()) {
       write.rejectTo().tell(batcher.rejection(write.number()));
     } else if (environment.memory().lacksLog(shard) && !fitsReserve(write, content)) {

@@ -30,7 +30,7 @@ import java.util.function.Supplier;
 final class NodeSurveys {
   private static final int QUESTION = 0;
   private static final int ANSWER = 1;
-  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(4); // a crowd delays answers
 
   private record Survey(
       Set<NodeId> awaited, List<NodeSpace> answers, CompletableFuture<List<NodeSpace>> result) {}

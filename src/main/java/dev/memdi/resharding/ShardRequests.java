@@ -25,7 +25,7 @@ import java.util.function.Function;
  * The driver's requests to the shards of a generation. They complete on any thread, and never fail.
  */
 record ShardRequests(Function<ShardGeneration, Optional<ShardRouter>> routers) {
-  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(4); // below that of a dry run
 
   /** The status of shard 0 after a query or a message; empty without an answer. */
   CompletionStage<Optional<ShardStatus>> toFirst(ShardGeneration generation, Operation operation) {

@@ -71,6 +71,7 @@ public final class PublishedTable {
   private volatile boolean busy;
   private volatile boolean abandoned;
   private volatile Evictor.@Nullable Demand demand;
+  private volatile @Nullable WriteThrottle throttle;
   private volatile LookupCounter lookups = (_, _) -> {};
 
   /** The state after everything up to {@code appliedIndex} was applied. */
@@ -427,6 +428,16 @@ public final class PublishedTable {
 
   Evictor.@Nullable Demand demand() {
     return demand;
+  }
+
+  /** Makes the replica slow its writes while it leads. Null ends that. */
+  public void throttleBy(@Nullable WriteThrottle copier) {
+    throttle = copier;
+  }
+
+  /** Null without a copier. A retired shard refuses at once, so that its writes are forwarded. */
+  public @Nullable WriteThrottle throttle() {
+    return lifecycle.isRetired() ? null : throttle;
   }
 
   /** Must be called before the store starts. */

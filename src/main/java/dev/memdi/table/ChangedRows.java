@@ -61,6 +61,7 @@ public final class ChangedRows {
       new HashMap<>(); // empty: all changed
   private long bytes;
   private boolean overflowed;
+  private volatile boolean halfFull;
 
   public ChangedRows(long maxBytes) {
     this.maxBytes = maxBytes;
@@ -69,6 +70,11 @@ public final class ChangedRows {
   /** Whether changes are missing. */
   public boolean hasOverflowed() {
     return overflowed;
+  }
+
+  /** Whether it has reached half of its bound. Any thread may ask. */
+  public boolean isHalfFull() {
+    return halfFull;
   }
 
   /** The changed keys. A write that changes an element also changes its key. */
@@ -136,6 +142,9 @@ public final class ChangedRows {
 
   private void grow(long more) {
     bytes += more;
+    if (bytes > maxBytes / 2) {
+      halfFull = true;
+    }
     if (bytes <= maxBytes) {
       return;
     }

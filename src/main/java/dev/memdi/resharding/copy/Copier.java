@@ -6,6 +6,7 @@ import dev.memdi.api.resharding.ReshardingRules.Rule;
 import dev.memdi.api.resharding.ShardStatus;
 import dev.memdi.routing.Router;
 import dev.memdi.store.PublishedTable;
+import dev.memdi.store.WriteThrottle;
 import dev.memdi.store.load.LoadPage;
 import dev.memdi.store.load.TableCopy;
 import dev.memdi.store.load.TableFeed;
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * a small page waits for the rows of later rounds.
  *
  * <p>Only the table's initial size counts against the rate of moves. What clients write, behind the
- * scan or ahead of it, is sent as fast as they write it, or the copy would never catch up.
+ * scan or ahead of it, is sent as fast as possible. If they still outrun the copy, a {@link
+ * WriteThrottle} slows them.
  */
 final class Copier {
   private static final int MAX_PAGE_BYTES = 256 << 10;
@@ -41,8 +43,10 @@ final class Copier {
    */
   private static final int ROW_COST_BYTES = 128;
 
-  /** The time that each round may spend on the scan. */
-  private static final long SCAN_MILLIS = 200;
+  /** Within these bounds, a round may scan for half as long as the previous round took. */
+  private static final long MIN_SCAN_MILLIS = 200;
+
+  private static final long MAX_SCAN_MILLIS = 2_000;
 
   /** A switch pauses clients for up to two rounds. */
   private static final long SHORT_ROUND_MILLIS = 200;
@@ -90,6 +94,7 @@ final class Copier {
   private final SortedMap<Integer, LoadPage> pages = new TreeMap<>();
   private final SortedMap<Integer, LoadStream> streams = new TreeMap<>();
   private final TableCopy copy;
+  private final WriteThrottle throttle;
   private final List<Waiter> waiters = new ArrayList<>();
   private Optional<PublishedTable> replica;
   private Stage stage = Stage.MEASURING_CLOCKS;
@@ -100,6 +105,7 @@ final class Copier {
   private boolean ready;
   private long readyAt = Long.MIN_VALUE;
   private long scannedAt;
+  private long lastRoundMillis;
   private long tableBytes;
   private long initialBytes = -1;
   private int unpacedBytes; // scanned, and not yet counted against the rate
@@ -122,6 +128,7 @@ final class Copier {
     this.scope = new TaskScope(worker, this::ended);
     this.newShards = new ShardCalls(to.router(), scope);
     this.replica = from.tables().apply(source);
+    this.throttle = new WriteThrottle(worker::millis);
     int shards = from.generation().shards();
     this.feed =
         new TableFeed(() -> Math.max(MIN_CHANGE_BYTES, setup.changeBytes().getAsLong() / shards));
@@ -136,6 +143,7 @@ final class Copier {
 
   void start() {
     shift.beginAttempt();
+    replica.ifPresent(store -> store.throttleBy(throttle));
     scope.run(() -> measureClocks(DeadlineShift.SAMPLES, new TreeMap<>()));
   }
 
@@ -168,8 +176,18 @@ final class Copier {
     if (replica.isEmpty() || !replica.equals(from.tables().apply(source))) {
       fail("the replica that was being copied has stopped or moved");
     }
+    if (feed.isHalfFull()) {
+      throttle.brake(MAX_ROUND_MILLIS);
+    }
     long bytes = copy.isScanned() ? tableBytes : Math.min(tableBytes, copy.scannedBytes());
     return new CopyAttempt.Progress(bytes, tableBytes, ready, failure);
+  }
+
+  /** A switch needs short rounds and a short queue before its locks, which a crowd never leaves. */
+  void beginLastRound(Duration timeout) {
+    if (throttle.hasSlowed() || lastRoundMillis > SHORT_ROUND_MILLIS) {
+      throttle.brake(timeout.toMillis());
+    }
   }
 
   /**
@@ -299,6 +317,7 @@ final class Copier {
       round.capture.view().release();
       round = null;
     }
+    replica.filter(store -> throttle.equals(store.throttle())).ifPresent(it -> it.throttleBy(null));
     replica.ifPresent(store -> store.withTable((table, _) -> feed.close(table)));
     replica = Optional.empty(); // if it was deleted, the account counts its heap as free
     waiters.forEach(waiter -> waiter.scope().fail(why.orElse("the copy was stopped")));
@@ -318,8 +337,11 @@ final class Copier {
     private final TableFeed.Capture capture;
     private final TableCopy.Round rows;
     private final long startedAt = scope.millis();
-    private long scanUntil = startedAt + SCAN_MILLIS;
+    private final long scanMillis =
+        Math.clamp(lastRoundMillis / 2, MIN_SCAN_MILLIS, MAX_SCAN_MILLIS);
+    private long scanUntil = startedAt + scanMillis;
     private int steps; // each fills at most one page
+    private int changeSteps;
     private boolean throttled;
 
     Round(TableFeed.Capture capture) {
@@ -359,7 +381,8 @@ final class Copier {
     private boolean write() {
       if (rows.hasChanges()) {
         rows.writeChanges();
-        scanUntil = scope.millis() + SCAN_MILLIS;
+        changeSteps++;
+        scanUntil = scope.millis() + scanMillis;
       } else if (copy.isScanned() || scope.millis() > scanUntil) {
         return false;
       } else if (copy.scannedBytes() > initialBytes || setup.pace().allows(unpacedBytes)) {
@@ -381,15 +404,31 @@ final class Copier {
       return streams.values().stream().mapToInt(LoadStream::unsentBytes).sum();
     }
 
+    /**
+     * Whether changes have dominated a second long round, which is hardly shorter: one may follow
+     * from an election. Clients may also add keys ahead of the scan faster than it moves.
+     */
+    private boolean wasOutrun(long took) {
+      return (Math.min(took, lastRoundMillis) > MAX_ROUND_MILLIS
+              && took > lastRoundMillis * 3 / 4
+              && changeSteps > Math.max(1, steps - changeSteps))
+          || (!copy.isScanned()
+              && copy.scannedBytes() > 2 * initialBytes
+              && throttle.admittedBytes() > (long) steps * pageBytes / 2);
+    }
+
     private void end() {
       round = null;
       capture.view().release();
+      long took = scope.millis() - startedAt;
+      throttle.roundEnded(took, wasOutrun(took));
+      lastRoundMillis = took;
       if (copy.isScanned()) {
         SortedMap<Integer, LoadStream.Position> positions = new TreeMap<>();
         streams.forEach((target, stream) -> positions.put(target, stream.applied()));
         copied = new Copied(capture.index(), capture.nextDeadline(), positions);
         long limit = SHORT_ROUND_MILLIS + (scope.millis() - scannedAt) / 100;
-        ready = steps <= 1 || scope.millis() - startedAt <= Math.min(limit, MAX_ROUND_MILLIS);
+        ready = steps <= 1 || (took <= MAX_ROUND_MILLIS && (took <= limit || throttle.hasSlowed()));
         readyAt = ready ? scope.millis() : readyAt;
       }
       answerWaiters();

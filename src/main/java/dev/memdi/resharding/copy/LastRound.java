@@ -68,6 +68,7 @@ final class LastRound {
 
   /** Starts with the locks of all old shards. Without locks, it is a rehearsal at the present. */
   void start(List<LockPoint> locks) {
+    copier.beginLastRound(timeout);
     scope.schedule(
         timeout,
         () -> {

@@ -22,7 +22,9 @@ import java.util.function.Consumer;
  * that does not help, the scope fails.
  */
 record ShardCalls(Router router, TaskScope scope) {
+  /** It doubles with each late failure, since a crowd may delay every request for longer. */
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
   private static final Duration RETRY_DELAY = Duration.ofMillis(50);
   private static final Duration MAX_OUTAGE = Duration.ofMinutes(1);
   private static final List<Refusal> NO_CAPACITY =
@@ -65,6 +67,7 @@ record ShardCalls(Router router, TaskScope scope) {
   }
 
   private void submit(int shard, Request request, long deadline, Consumer<ShardStatus> whenDone) {
+    long sentAt = scope.millis();
     router.submit(
         shard,
         request,
@@ -80,7 +83,9 @@ record ShardCalls(Router router, TaskScope scope) {
                 scope.fail(
                     "%s was unavailable for %d s".formatted(nameOf(shard), MAX_OUTAGE.toSeconds()));
               } else {
-                scope.schedule(RETRY_DELAY, () -> submit(shard, request, deadline, whenDone));
+                boolean isLate = scope.millis() - sentAt > request.timeout().toMillis() / 2;
+                Request next = request.within(request.timeout().multipliedBy(isLate ? 2 : 1));
+                scope.schedule(RETRY_DELAY, () -> submit(shard, next, deadline, whenDone));
               }
             }));
   }

@@ -21,7 +21,7 @@ public final class TableFeed {
       long index, Table.View view, ChangedRows changes, long bytes, long nextDeadline) {}
 
   private final LongSupplier maxBytes;
-  private @Nullable ChangedRows changes;
+  private volatile @Nullable ChangedRows changes;
 
   /** Creates a feed whose {@link ChangedRows} have the bound of the moment when they begin. */
   public TableFeed(LongSupplier maxBytes) {
@@ -38,6 +38,11 @@ public final class TableFeed {
     table.recordChangesIn(changes);
     return Optional.of(
         new Capture(index, table.view(index), before, table.bytes(), table.nextDeadline()));
+  }
+
+  /** Whether the next changes have used half of their bound. Any thread may ask. */
+  public boolean isHalfFull() {
+    return changes != null && changes.isHalfFull();
   }
 
   public void close(Table table) {

@@ -37,6 +37,7 @@ import dev.memdi.store.PublishedTable;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StateMachines;
 import dev.memdi.store.StoreRules;
+import dev.memdi.store.WriteThrottle;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
@@ -53,6 +54,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Node a drives the copy of two shards into three. Nodes b and c each lead an old shard. */
 class CopyServiceTest {
@@ -60,6 +62,7 @@ class CopyServiceTest {
   private static final ShardGeneration TO = new ShardGeneration(2, 3);
   private static final long OLD_INDEX = 1L << 40;
   private static final Key KEY = Key.utf8("{06S}"); // in each first shard
+  private static final int LOAD = 270_000; // such a value fills a page
 
   private final SimulatedPeers network = new SimulatedPeers(1);
   private final Shards old = new Shards(FROM);
@@ -75,6 +78,7 @@ class CopyServiceTest {
   private Runnable beforeLocks = () -> {};
   private long lockMillis;
   private int locks;
+  private boolean timesOut;
 
   CopyServiceTest() {
     node("b", 0);
@@ -227,6 +231,83 @@ class CopyServiceTest {
     awaitReady();
 
     assertThat(trySwitch()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {LOAD, 30})
+  void switchSucceedsWhenClientsOverwriteFasterThanTheCopy(int bytesInLog) {
+    latency = 100;
+    AtomicInteger next = new AtomicInteger();
+    IntStream.range(0, 30).forEach(i -> set(Key.utf8("{06S}" + i), LOAD, Expiry.KEEP));
+    crowd(30, bytesInLog, () -> set(Key.utf8("{06S}" + next.addAndGet(7) % 30), LOAD, Expiry.KEEP));
+    awaitReady();
+
+    assertThat(next.get() / 7).as("writes meanwhile").isGreaterThan(30);
+    assertThat(trySwitch()).isEmpty();
+  }
+
+  @Test
+  void scanEndsWhenClientsAppendFasterThanTheCopy() {
+    latency = 100;
+    AtomicInteger last = new AtomicInteger(10_000);
+    Runnable append =
+        () -> {
+          set(Key.utf8("{06S}" + last.incrementAndGet()), LOAD, Expiry.KEEP);
+          old.first().apply(Operation.Delete.of(Key.utf8("{06S}" + (last.get() - 15))));
+        };
+    IntStream.range(0, 15).forEach(_ -> append.run());
+    crowd(40, LOAD, append);
+    awaitReady();
+
+    assertThat(trySwitch()).isEmpty();
+  }
+
+  @Test
+  void clientsAreSlowedBeforeTheChangesOverflow() {
+    changeBytes = 4 << 20;
+    awaitReady();
+    latency = 200;
+    String name = "{06S}".repeat(2000);
+    AtomicInteger next = new AtomicInteger();
+    crowd(5, name.length(), () -> set(Key.utf8(name + next.addAndGet(1) % 300), 1, Expiry.KEEP));
+    network.run(10_000);
+
+    assertThat(attempt.progress().failure()).isEmpty();
+  }
+
+  @Test
+  void clientsAreNotSlowedAfterOneStallOfTheNewShards() {
+    awaitReady();
+    AtomicInteger next = new AtomicInteger();
+    crowd(100, LOAD, () -> set(Key.utf8("{06S}" + next.incrementAndGet() % 30), LOAD, Expiry.KEEP));
+    latency = 1500;
+    network.run(1000);
+    latency = 10;
+    network.run(3000);
+
+    assertThat(next.get()).isGreaterThanOrEqualTo(40);
+  }
+
+  @Test
+  void fewWritesPassDuringASwitchIfRoundsAreSlow() {
+    awaitReady();
+    AtomicInteger writes = new AtomicInteger();
+    latency = 220;
+    crowd(50, LOAD, () -> set(KEY, writes.incrementAndGet(), Expiry.KEEP));
+    network.run(1000);
+    writes.set(0);
+
+    assertThat(trySwitch()).isEmpty();
+    assertThat(writes.get()).isLessThan(5);
+  }
+
+  @Test
+  void copyBeginsWhenEachRequestWaitsForSeconds() {
+    latency = 2500;
+    timesOut = true;
+    network.run(55_000);
+
+    assertThat(attempt.progress().copiedBytes()).isPositive();
   }
 
   @Test
@@ -387,6 +468,19 @@ class CopyServiceTest {
     network.after(millis, () -> every(millis, task));
   }
 
+  /** Writes to old shard 0 that often, as far as its leader would admit it. */
+  private void crowd(long millis, int bytesInLog, Runnable write) {
+    every(
+        millis,
+        () -> {
+          Optional<WriteThrottle> throttle = Optional.ofNullable(old.first().published.throttle());
+          if (throttle.filter(WriteThrottle::holds).isEmpty()) {
+            throttle.ifPresent(it -> it.admitted(bytesInLog));
+            write.run();
+          }
+        });
+  }
+
   private String trySwitch() {
     return switchResult().problem().orElse("");
   }
@@ -506,11 +600,14 @@ class CopyServiceTest {
       int bytes = OperationSize.of(submission.operation());
       bytesInFlight += bytes;
       mostBytesInFlight = Math.max(mostBytesInFlight, bytesInFlight);
+      long timeout = submission.request().timeout().toMillis();
+      boolean isLate = latency > timeout && timesOut;
       network.after(
-          latency,
+          isLate ? timeout : latency,
           () -> {
             bytesInFlight -= bytes;
-            submission.complete(all.get(submission.shard()).apply(submission.operation()));
+            Outcome outcome = all.get(submission.shard()).apply(submission.operation());
+            submission.complete(isLate ? new Outcome.Unknown("timed out") : outcome);
           });
     }
 
