@@ -42,6 +42,7 @@ class FailingDisksIT {
       Await.until(
           "the end of the room of " + node,
           () -> {
+            DISKS.fill(node); // or it could go on for good with the space of its reserve
             clients.hurry();
             return Await.unless(troubles(node) > troubles, "it writes");
           });

@@ -1,5 +1,8 @@
 package dev.memdi.multijvm;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -61,7 +64,7 @@ final class SmallDisks implements Disks {
 
   /** Fills the node's disk completely. The node may free space when one of its writes fails. */
   void fill(Node node) throws IOException {
-    try (OutputStream filler = Files.newOutputStream(filler(node))) {
+    try (OutputStream filler = Files.newOutputStream(filler(node), CREATE, APPEND)) {
       while (true) {
         try {
           filler.write(BLOCK);
