@@ -44,7 +44,19 @@ record Crowd(Layout layout, int fillPercent, boolean spread, Event event, List<G
     /** Three of four nodes have the keyspace, and have copied most of it for the fourth. */
     COPY,
     /** The same copy serves. The retired shard still has its loan. */
-    RETIRED_SHARD;
+    RETIRED_SHARD,
+    /** A node gets SIGKILL, and starts again. */
+    RESTART,
+    /** A node gets SIGTERM, and starts again. */
+    SIGTERM,
+    /** The clients stay until the keyspace has four shards. */
+    RESHARDING;
+
+    static final List<Event> OF_OPERATORS = List.of(RESTART, SIGTERM, RESHARDING);
+
+    boolean stopsNode() {
+      return this == RESTART || this == SIGTERM;
+    }
 
     boolean isLoan() {
       return this == COPY || this == RETIRED_SHARD;
@@ -119,8 +131,9 @@ record Crowd(Layout layout, int fillPercent, boolean spread, Event event, List<G
     @Override
     public String toString() {
       String combined = form == Form.ALONE ? "" : ", %d in a %s".formatted(calls, words(form));
-      return "%d %s clients send '%s' (%d bytes%s) %d times and read %s"
-          .formatted(clients, protocol, call, bytes, combined, rounds, words(reading));
+      String times = rounds == Integer.MAX_VALUE ? "without end" : rounds + " times";
+      return "%d %s clients send '%s' (%d bytes%s) %s and read %s"
+          .formatted(clients, protocol, call, bytes, combined, times, words(reading));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.memdi.multijvm;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -9,6 +10,8 @@ final class CrowdAnswers {
 
   private final Map<String, Integer> counts = new TreeMap<>();
   private final Map<String, String> examples = new TreeMap<>();
+  private long succeededAt = System.nanoTime();
+  private long longestSilence;
 
   /** The first word of an answer is its kind. */
   synchronized void add(String answer) {
@@ -18,10 +21,23 @@ final class CrowdAnswers {
     } else if (kind.equals("ERR") && answer.contains("memdi.limits.")) {
       kind = "over-a-limit";
     }
+    if (kind.equals(CrowdSocket.OK)) {
+      longestSilence = longestSilence().toNanos();
+      succeededAt = System.nanoTime();
+    }
     counts.merge(kind, 1, Integer::sum);
     if (!kind.equals(answer)) {
       examples.putIfAbsent(kind, "%.160s".formatted(answer));
     }
+  }
+
+  /** The longest time without a success, since {@link #forgetSilence}. */
+  synchronized Duration longestSilence() {
+    return Duration.ofNanos(Math.max(longestSilence, System.nanoTime() - succeededAt));
+  }
+
+  synchronized void forgetSilence() {
+    longestSilence = 0;
   }
 
   synchronized Map<String, Integer> counts() {

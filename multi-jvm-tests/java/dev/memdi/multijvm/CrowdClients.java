@@ -58,8 +58,10 @@ final class CrowdClients {
    * them, or when the time is over.
    *
    * @param minTime lets the node fill the buffers of clients that don't read
+   * @param event runs when the clients have connected. They don't leave before it has ended
    */
-  void run(List<Node> nodes, Duration minTime, Duration maxTime) throws Exception {
+  void run(List<Node> nodes, Duration minTime, Duration maxTime, Callable<?> event)
+      throws Exception {
     List<Future<?>> clients = new ArrayList<>();
     try (libraries; // closes last, or a client could open a channel that stays
         threads) {
@@ -74,7 +76,9 @@ final class CrowdClients {
         }
         var _ = connected.await(maxTime.toMillis(), TimeUnit.MILLISECONDS);
         long begun = System.nanoTime();
-        var _ = finished.await(maxTime.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = event.call();
+        var _ =
+            finished.await(maxTime.toNanos() - (System.nanoTime() - begun), TimeUnit.NANOSECONDS);
         if (!crowd.groups().stream().allMatch(Group::finishes)) {
           TimeUnit.NANOSECONDS.sleep(minTime.toNanos() - (System.nanoTime() - begun));
         }

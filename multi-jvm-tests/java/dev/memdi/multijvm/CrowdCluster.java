@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -36,6 +37,11 @@ final class CrowdCluster {
           "scripts",
           "tracking",
           "anonymous");
+
+  /** Only ends a wait that would never end. */
+  private static final Duration UNTIL_RESHARDED = Duration.ofMinutes(10);
+
+  private static final Duration BETWEEN_POLLS = Duration.ofMillis(200);
 
   static final int LOOPS = EventLoopChoice.of("CrowdsIT");
 
@@ -151,24 +157,40 @@ final class CrowdCluster {
    * Starts a copy into four shards, and returns its status when it has come that far, or failed.
    */
   JsonNode reshard(String keyspace, Predicate<JsonNode> reached) {
-    Node first = nodes.getFirst();
     operate("keyspace", "reshard", keyspace, "--shards", "4");
     return Await.success(
         "the copy of " + keyspace,
         () -> {
-          JsonNode status =
-              first
-                  .json("/cluster/reshardings")
-                  .path("keyspaces")
-                  .valueStream()
-                  .filter(it -> it.path("keyspace").asText().equals(keyspace))
-                  .findFirst()
-                  .orElseThrow();
+          JsonNode status = reshardingOf(keyspace);
           assertThat(reached.test(status) || status.path("failures").asInt() > 0)
               .as("%s", status)
               .isTrue();
           return status;
         });
+  }
+
+  /** Returns the status when four shards serve the keyspace, after any number of attempts. */
+  JsonNode finishResharding(String keyspace) throws IOException, InterruptedException {
+    long end = System.nanoTime() + UNTIL_RESHARDED.toNanos();
+    JsonNode status = reshard(keyspace, _ -> true);
+    while (status.path("shards").asInt() != 4) {
+      assertAlive();
+      assertThat(end - System.nanoTime()).as("the resharding ends: %s", status).isPositive();
+      Thread.sleep(BETWEEN_POLLS);
+      status = Await.success("the status of " + keyspace, () -> reshardingOf(keyspace));
+    }
+    return status;
+  }
+
+  private JsonNode reshardingOf(String keyspace) throws IOException, InterruptedException {
+    return nodes
+        .getFirst()
+        .json("/cluster/reshardings")
+        .path("keyspaces")
+        .valueStream()
+        .filter(it -> it.path("keyspace").asText().equals(keyspace))
+        .findFirst()
+        .orElseThrow();
   }
 
   private void operate(String... arguments) {
@@ -240,7 +262,7 @@ final class CrowdCluster {
   void assertAlive() throws IOException {
     List<String> faults = new ArrayList<>();
     for (Node node : nodes) {
-      if (!node.isAlive()) {
+      if (!node.isAlive() && !node.isStopped()) {
         faults.add(node + " has ended with exit code " + node.exitCode());
       }
       node.said()

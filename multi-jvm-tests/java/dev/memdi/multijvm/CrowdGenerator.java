@@ -113,6 +113,38 @@ final class CrowdGenerator {
     return new CrowdGenerator(seed, heapBytes).crowdDuringLoan();
   }
 
+  /** Draws a crowd with one of {@link Event#OF_OPERATORS}. Adjacent seeds have different ones. */
+  static Crowd drawWithOperator(long seed, long heapBytes) {
+    Event event = Event.OF_OPERATORS.get(Math.floorMod(seed, Event.OF_OPERATORS.size()));
+    return new CrowdGenerator(seed, heapBytes).crowdWithOperator(event);
+  }
+
+  /**
+   * A resharding needs space, so its clients add little data. All clients of a SIGTERM write, so
+   * that their answers show whether the cluster has stalled.
+   */
+  private Crowd crowdWithOperator(Event event) {
+    Layout layout =
+        oneOf(
+            Stream.of(Layout.values())
+                .filter(it ->
+                    !it.isLeaderless()
+                        || (event == Event.RESTART && it == Layout.LEADERLESS_ON_DISK))
+                .toList());
+    Group others =
+        event == Event.RESTART
+            ? group(layout, MAX_CLIENTS / 3)
+            : endless(event == Event.SIGTERM ? SET : GET)
+                .over(oneOf(List.of(Protocol.RESP, Protocol.HTTP)));
+    int fill = random.nextInt(event == Event.RESHARDING ? 10 : 60);
+    return new Crowd(layout, fill, true, event, List.of(endless(SET_OWN), others));
+  }
+
+  private Group endless(Template call) {
+    int bytes = between(10 * KIB, MIB);
+    return Group.of(Math.clamp(heap / 12 / bytes, 5, 300), call, bytes).times(Integer.MAX_VALUE);
+  }
+
   private Crowd crowdDuringLoan() {
     Layout layout = oneOf(List.of(Layout.ONE_SHARD_IN_MEMORY, Layout.ONE_SHARD_ON_DISK));
     int fill = oneOf(List.of(90, 90, random.nextInt(65, 91)));
@@ -123,7 +155,10 @@ final class CrowdGenerator {
     // With one copy, the keys of a paused node are unavailable, and no node is as full as planned.
     Layout layout = oneOf(List.of(Layout.values()).subList(0, Layout.values().length - 1));
     int fill = oneOf(List.of(0, 55, 80, 95, 100, random.nextInt(101), random.nextInt(101)));
-    List<Event> events = Stream.of(Event.values()).filter(event -> !event.isLoan()).toList();
+    List<Event> events =
+        Stream.of(Event.values())
+            .filter(event -> !event.isLoan() && !Event.OF_OPERATORS.contains(event))
+            .toList();
     return crowd(layout, fill, random.nextInt(3) == 0 ? Event.NO_EVENT : oneOf(events));
   }
 

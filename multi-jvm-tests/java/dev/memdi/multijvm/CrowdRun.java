@@ -7,6 +7,7 @@ import dev.memdi.command.WireReply;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.multijvm.Crowd.Event;
 import dev.memdi.multijvm.Crowd.Group;
+import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,10 +27,16 @@ final class CrowdRun {
   /** More than {@code memdi.raft.snapshot.log-bytes}. */
   private static final long BEYOND_THE_LOG = 72L << 20;
 
+  /** A stopping node gives up its last requests after this time, or after a longer stall. */
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(15);
+
+  private static final Duration STALL = Duration.ofSeconds(3);
+
   private final CrowdCluster cluster;
   private final Crowd crowd;
   private final CrowdAnswers answers = new CrowdAnswers();
   private final List<String> notes = new ArrayList<>();
+  private boolean mayBeUnknown = true;
 
   private CrowdRun(CrowdCluster cluster, Crowd crowd) {
     this.cluster = cluster;
@@ -85,6 +92,9 @@ final class CrowdRun {
     cluster.assertAlive();
     witness.assertProbesAnswered();
     assertThat(answers.counts()).doesNotContainKey(CrowdAnswers.INTERNAL_ERROR);
+    if (!mayBeUnknown) {
+      assertThat(answers.counts()).as("%s", answers).doesNotContainKeys("UNKNOWN", "HTTP-504");
+    }
     cluster.awaitServing(keyspace);
     witness.assertNothingLost(nodes.getLast(), crowd.layout().isLeaderless());
     if (crowd.event() == Event.SNAPSHOT && !crowd.layout().isLeaderless()) {
@@ -109,7 +119,14 @@ final class CrowdRun {
     } else if (crowd.event().isLoan()) {
       borrow(nodes.getFirst(), keyspace);
     }
-    running.forEach(witness::watch);
+    Node stopped = crowd.fillPercent() % 3 == 0 ? follower : nodes.getFirst();
+    for (Node node : running) {
+      if (crowd.event().stopsNode() && node.equals(stopped)) {
+        witness.writeAt(node);
+      } else {
+        witness.watch(node);
+      }
+    }
     Path file = cluster.folder().resolve(keyspace + ".backup");
     CompletableFuture<Commands.Said> backup = new CompletableFuture<>();
     if (crowd.event() == Event.BACKUP) {
@@ -119,7 +136,11 @@ final class CrowdRun {
     // Without spreading, the clients use a leader or a node that forwards their requests.
     Node one = running.get(crowd.groups().getFirst().clients() % running.size());
     new CrowdClients(crowd, keyspace, cluster, answers)
-        .run(crowd.spread() ? running : List.of(one), MIN_TIME, maxTime);
+        .run(
+            crowd.spread() ? running : List.of(one),
+            MIN_TIME,
+            maxTime,
+            () -> operate(stopped, keyspace));
     if (crowd.event() == Event.PAUSED_FOLLOWER) {
       follower.resume();
     } else if (crowd.event() == Event.BACKUP) {
@@ -127,6 +148,40 @@ final class CrowdRun {
       notes.add("backup with exit code " + backup.get(2, TimeUnit.MINUTES).exitCode());
       Files.deleteIfExists(file);
     }
+  }
+
+  /** Does what an operator does in this crowd, once it is under way. */
+  private Event operate(Node node, String keyspace) throws Exception {
+    if (Event.OF_OPERATORS.contains(crowd.event())) {
+      int writers = crowd.groups().getFirst().clients();
+      Await.that(
+          "the crowd to get answers",
+          () -> answers.counts().values().stream().mapToInt(n -> n).sum() >= writers);
+    }
+    if (crowd.event() == Event.RESHARDING) {
+      notes.add(cluster.finishResharding(keyspace).toString());
+    } else if (crowd.event().stopsNode()) {
+      cluster.assertAlive();
+      if (crowd.event() == Event.SIGTERM) {
+        terminate(node);
+      } else {
+        node.kill();
+      }
+      cluster.assertAlive(); // reads the log of the life that has ended
+      node.start();
+    }
+    return crowd.event();
+  }
+
+  /** On a busy machine, a stop may reach its limits. Only then may an outcome be unknown. */
+  private void terminate(Node node) {
+    long begun = System.nanoTime();
+    answers.forgetSilence();
+    node.terminate();
+    Duration took = Duration.ofNanos(System.nanoTime() - begun);
+    Duration silence = answers.longestSilence();
+    notes.add("stopped in %d ms, silent for %d ms".formatted(took.toMillis(), silence.toMillis()));
+    mayBeUnknown = took.compareTo(STOP_LIMIT) >= 0 || silence.compareTo(STALL) >= 0;
   }
 
   /** A large key of the crowd's data may cancel the first copy. The clients then meet the next. */

@@ -84,9 +84,14 @@ final class CrowdWitness {
 
   /** Starts a writer and health checks for this node. */
   void watch(Node node) {
-    threads.execute(() -> write(node));
+    writeAt(node);
     threads.execute(() -> probe(node, "/health/live"));
     threads.execute(() -> probe(node, "/metrics"));
+  }
+
+  /** Starts only a writer, for a node that will stop. */
+  void writeAt(Node node) {
+    threads.execute(() -> write(node));
   }
 
   private void write(Node node) {

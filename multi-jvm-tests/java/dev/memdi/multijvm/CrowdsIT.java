@@ -23,17 +23,35 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Random crowds at three nodes with default settings, and at four during a resharding. */
+/** Random crowds at three nodes, also through stops and reshardings, and at four during a loan. */
 @Tag("long")
 class CrowdsIT extends ServingCrowds {
+  private enum Kind {
+    PLAIN(""),
+    DURING_A_LOAN("DuringALoan"),
+    /** Its nodes are patient, so that only a stop can leave an outcome unknown. */
+    WITH_AN_OPERATOR("WithAnOperator");
+
+    final String endOfTestName;
+
+    Kind(String endOfTestName) {
+      this.endOfTestName = endOfTestName;
+    }
+  }
+
   @TestFactory
   Stream<DynamicTest> nodesSurviveRandomCrowds() {
-    return draw(TestProfile.size(4, 30), false);
+    return draw(TestProfile.size(2, 30), Kind.PLAIN);
   }
 
   @TestFactory
   Stream<DynamicTest> nodesSurviveRandomCrowdsDuringALoan() {
-    return draw(TestProfile.size(1, 10), true);
+    return draw(TestProfile.size(1, 10), Kind.DURING_A_LOAN);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> nodesSurviveRandomCrowdsWithAnOperator() {
+    return draw(TestProfile.size(1, 6) * Event.OF_OPERATORS.size(), Kind.WITH_AN_OPERATOR);
   }
 
   @Test
@@ -76,7 +94,7 @@ class CrowdsIT extends ServingCrowds {
         nodes -> CrowdRun.serve(nodes, test, crowd, Duration.ofSeconds(7)));
   }
 
-  private static Stream<DynamicTest> draw(long usualCount, boolean duringLoan) {
+  private static Stream<DynamicTest> draw(long usualCount, Kind kind) {
     long first = Long.getLong("crowd.seed", TestProfile.firstSeed());
     long minutes = Long.getLong("crowd.minutes", 0);
     long count = Long.getLong("crowd.count", minutes > 0 ? Long.MAX_VALUE : usualCount);
@@ -95,23 +113,26 @@ class CrowdsIT extends ServingCrowds {
                 "seed " + seed,
                 () -> {
                   boolean failedEarlier = failed.getAndSet(true);
-                  serve(seed, duringLoan);
+                  serve(seed, kind);
                   failed.set(failedEarlier);
                 }));
   }
 
-  private static void serve(long seed, boolean duringLoan) throws Exception {
+  private static void serve(long seed, Kind kind) throws Exception {
     long heap = (long) HEAP_MIB * MIB;
     Crowd crowd =
-        duringLoan ? CrowdGenerator.drawDuringLoan(seed, heap) : CrowdGenerator.draw(seed, heap);
+        switch (kind) {
+          case PLAIN -> CrowdGenerator.draw(seed, heap);
+          case DURING_A_LOAN -> CrowdGenerator.drawDuringLoan(seed, heap);
+          case WITH_AN_OPERATOR -> CrowdGenerator.drawWithOperator(seed, heap);
+        };
     Duration time = Duration.ofSeconds(Math.round(7 * Math.sqrt(HEAP_MIB / 256.0)));
     String what =
         ("seed %d (%s). To repeat it, run CrowdsIT#nodesSurviveRandomCrowds%s with -Dcrowd.seed=%d"
                 + " -Dcrowd.count=1 -Dcrowd.heap=%s -Dtest.loops=%d")
-            .formatted(
-                seed, crowd, duringLoan ? "DuringALoan" : "", seed, HEAP, CrowdCluster.LOOPS);
+            .formatted(seed, crowd, kind.endOfTestName, seed, HEAP, CrowdCluster.LOOPS);
     on(
-        new Shape(duringLoan ? 4 : 3, HEAP_MIB, false),
+        new Shape(kind == Kind.DURING_A_LOAN ? 4 : 3, HEAP_MIB, kind == Kind.WITH_AN_OPERATOR),
         what,
         nodes -> CrowdRun.serve(nodes, "seed " + seed, crowd, time));
   }
