@@ -11,9 +11,11 @@ import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.health.core.Vitals;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -40,6 +42,7 @@ final class HealthNotes implements Peers.StatefulService {
   private final Supplier<Vitals> own;
   private final Consumer<HealthChanged> changes;
   private final SortedMap<NodeId, Sickness> sick = new TreeMap<>();
+  private final Set<NodeId> started = new HashSet<>(); // the first ping may wait for the start
 
   HealthNotes(
       Peers peers,
@@ -97,6 +100,7 @@ final class HealthNotes implements Peers.StatefulService {
   @Override
   public synchronized void forget(NodeId node) {
     set(node, Optional.empty());
+    started.remove(node);
     if (peers.nodes().stream().noneMatch(other -> other.name().equals(node.name()))) {
       meters.forget(node.name());
     }
@@ -113,7 +117,7 @@ final class HealthNotes implements Peers.StatefulService {
       set(from, Arrays.stream(Sickness.values()).filter(it -> it.name().equals(name)).findAny());
     } else if (note.kind() == PING) {
       peers.send(from, note(ECHO, note.number(), Bytes.EMPTY));
-    } else if (note.kind() == ECHO) {
+    } else if (note.kind() == ECHO && !started.add(from)) {
       meters.roundTrip(from.name(), clock.nanos() - note.number());
     }
     return Bytes.EMPTY;

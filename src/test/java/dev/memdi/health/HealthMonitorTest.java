@@ -262,7 +262,7 @@ class HealthMonitorTest {
     Node late = nodes.start("late");
     nodes.run(2);
     assertThat(late.sick()).containsOnlyKeys(nodes.first().peers.self());
-    nodes.run(5);
+    nodes.run(10);
     assertThat(late.meters.get("memdi.peer.round.trip").tag("peer", "n0").timer().count())
         .isPositive();
 
