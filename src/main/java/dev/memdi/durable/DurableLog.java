@@ -10,10 +10,13 @@ import dev.memdi.durable.snapshot.SnapshotDamagedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.TypedActorContext;
@@ -86,6 +89,19 @@ public final class DurableLog<E, S>
     }
   }
 
+  /**
+   * Until the next such command, neither that many of the latest events are deleted, nor any after
+   * them. It has no reply, and may be sent at any time.
+   */
+  public record Keep<E>(OptionalLong latest) implements Command<E> {}
+
+  /**
+   * Reads the first {@code count} of the {@code latest} events. It may be sent at any time.
+   *
+   * @param reader is called on another thread, with fewer events if some can't be read
+   */
+  public record Read<E>(long latest, long count, Consumer<List<E>> reader) implements Command<E> {}
+
   /** Writes the only event of an empty log again, if it retains old segments of the journal. */
   record Refresh<E>() implements Command<E> {}
 
@@ -145,6 +161,7 @@ public final class DurableLog<E, S>
   private final ActorRef<Recovered<S>> recoveredTo;
   private final ActorRef<Unreadable> unreadableTo;
   private final Optional<LogWrites.Writer> timed; // the embedded journal times its own writes
+  private KeptEvents kept = new KeptEvents();
   private boolean recovered;
   private Optional<E> only = Optional.empty(); // the latest event, if it resets the state
 
@@ -286,6 +303,7 @@ public final class DurableLog<E, S>
     return (state, change) -> {
       only = Optional.of(change).filter(fold::resetsState);
       only.ifPresent(_ -> state.chunks().ifPresent(Chunked.Chunks::release));
+      kept = only.isPresent() ? new KeptEvents() : kept;
       return recovered
           ? new State<>(Optional.empty(), Optional.empty())
           : new State<>(
@@ -330,6 +348,8 @@ public final class DurableLog<E, S>
                   .orElseGet(Effect()::none);
           case SaveSnapshot<E> keep ->
               persist(keep.changes(), keep.ticket(), keep.replyTo(), () -> save(keep));
+          case Keep<E> keep -> Effect().none().thenRun(() -> keep(keep.latest()));
+          case Read<E> read -> Effect().none().thenRun(() -> read(read));
         };
   }
 
@@ -350,16 +370,35 @@ public final class DurableLog<E, S>
   }
 
   private void deleteBefore(int latest) {
-    long before = lastSequenceNumber(context) - latest;
+    delete(kept.replaced(lastSequenceNumber(context) - latest));
+  }
+
+  private void delete(long to) {
     retained().settled();
-    context.spawnAnonymous(LogTruncation.deleteEvents(plugins, persistenceId().id(), before));
+    context.spawnAnonymous(LogTruncation.deleteEvents(plugins, persistenceId().id(), to));
+  }
+
+  private void keep(OptionalLong latest) {
+    long last = lastSequenceNumber(context);
+    long due = kept.keepAfter(latest.isPresent() ? last - latest.getAsLong() : Long.MAX_VALUE);
+    if (due > 0) {
+      delete(due);
+    }
+  }
+
+  private void read(Read<E> read) {
+    long after = lastSequenceNumber(context) - read.latest();
+    Behavior<Object> replay =
+        LogReplay.read(
+            plugins, persistenceId().id(), after + 1, after + read.count(), read.reader());
+    context.spawnAnonymous(replay, DispatcherSelector.blocking()); // its reader may copy much
   }
 
   /** Saved by an actor of its own, since a behavior writes no events during its own snapshots. */
   private void save(SaveSnapshot<E> keep) {
     context.spawnAnonymous(
         LogTruncation.saveSnapshot(
-            plugins, persistenceId().id(), lastSequenceNumber(context), keep));
+            plugins, persistenceId().id(), lastSequenceNumber(context), keep, kept));
   }
 
   @Override

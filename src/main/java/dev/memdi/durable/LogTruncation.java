@@ -20,7 +20,11 @@ final class LogTruncation {
 
   /** Saves a snapshot, and only then deletes the events and snapshots before it. */
   static Behavior<Object> saveSnapshot(
-      DurableLog.Plugins plugins, String id, long sequenceNr, DurableLog.SaveSnapshot<?> save) {
+      DurableLog.Plugins plugins,
+      String id,
+      long sequenceNr,
+      DurableLog.SaveSnapshot<?> save,
+      KeptEvents kept) {
     // An actor retains what its first behavior refers to. The deletions may take long, and a
     // snapshot retains values and entries that its replica has dropped.
     AtomicReference<@Nullable Chunked> unsent = new AtomicReference<>(save.snapshot());
@@ -33,7 +37,7 @@ final class LogTruncation {
           switch (answer) {
             case SaveSnapshotSuccess saved -> {
               replyTo.tell(new DurableLog.SnapshotSaved(ticket));
-              refs.deleteEvents(sequenceNr);
+              refs.deleteEvents(kept.replaced(sequenceNr));
               yield Behaviors.same();
             }
             case SaveSnapshotFailure failure -> {

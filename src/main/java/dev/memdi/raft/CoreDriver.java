@@ -25,7 +25,7 @@ import dev.memdi.raft.core.log.Peer;
 import dev.memdi.raft.environment.CacheBudget;
 import dev.memdi.raft.environment.ReplicaBudget;
 import dev.memdi.raft.environment.ReplicaEnvironment;
-import dev.memdi.raft.maintenance.EntryRetention;
+import dev.memdi.raft.maintenance.LogRetention;
 import dev.memdi.raft.maintenance.TableReplacement;
 import dev.memdi.raft.request.OfferedEntries;
 import dev.memdi.raft.storage.LogWriter;
@@ -38,8 +38,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
 
@@ -66,7 +66,8 @@ final class CoreDriver {
   private final ReplayHoldback holdback;
   private final SnapshotTransfer snapshots;
   private final BackPressure pressure;
-  private final EntryRetention retention;
+  private final LogRetention retention;
+  private final Optional<DiskCatchUp> catchUp;
   private final Compaction compaction = new Compaction();
   private final LargeResends resends;
   private final TableReplacement replacement = new TableReplacement();
@@ -88,7 +89,7 @@ final class CoreDriver {
 
   /**
    * @param log empty if replicas are only in memory
-   * @param retention is given what sends a message to a member
+   * @param thread runs a task on this thread, and then {@link #resume}
    * @param timer runs a task on this thread after a time
    */
   CoreDriver(
@@ -100,7 +101,7 @@ final class CoreDriver {
       Optional<LogWriter> log,
       SnapshotTransfer snapshots,
       BackPressure pressure,
-      Function<BiConsumer<NodeId, Message>, EntryRetention> retention,
+      Executor thread,
       ActorRef<ShardSnapshot> capturedTo,
       BiConsumer<Duration, Runnable> timer,
       Logger logger) {
@@ -121,7 +122,12 @@ final class CoreDriver {
     this.snapshots = snapshots;
     this.resends = new LargeResends(environment.caches().account().rules().heap());
     this.pressure = pressure;
-    this.retention = retention.apply(this::send);
+    this.retention =
+        new LogRetention(shard, environment.caches(), log, environment.memory()::isDiskTight);
+    Runnable unreadable =
+        () ->
+            logger.warn("{}: can't read the log for a replica that lags", Keyspaces.nameOf(shard));
+    this.catchUp = log.map(writer -> new DiskCatchUp(writer.written(), thread, unreadable));
     this.readers = new LogReaders(lineage);
     this.turns =
         new TurnClaimant(
@@ -162,7 +168,7 @@ final class CoreDriver {
     return pressure;
   }
 
-  EntryRetention retention() {
+  LogRetention retention() {
     return retention;
   }
 
@@ -206,9 +212,15 @@ final class CoreDriver {
       snapshots.receive(
           new SnapshotTransfer.Arrival(chunk, () -> wouldKeep(received), () -> step(received)));
     } else {
-      retention.received(received);
       step(pressure.admit(received, core, unwritten()));
       pressure.takeReminder(unwritten()).ifPresent(this::step);
+      sendFromDisk();
+    }
+  }
+
+  private void sendFromDisk() {
+    if (catchUp.isPresent()) {
+      catchUp.get().send(core, environment.clock().nanos(), this::step);
     }
   }
 
@@ -244,9 +256,8 @@ final class CoreDriver {
   /** The store or a worker has done some work, so what waited for that may proceed. */
   void resume() {
     reviewMemory();
-    if (retention.spills()) {
-      reviewLog(environment.clock().nanos(), false);
-    } else if (pressure.isDeltaFull()) {
+    sendFromDisk();
+    if (pressure.isDeltaFull()) {
       compact();
     }
   }
@@ -262,9 +273,7 @@ final class CoreDriver {
     boolean any = false;
     if (core.role() instanceof Role.Leader leader) {
       for (NodeId peer : leader.peers().keySet()) {
-        boolean inTransit = bytesInFlight(peer) > 0;
-        retention.noteTransfer(peer, inTransit);
-        if (inTransit) {
+        if (bytesInFlight(peer) > 0) {
           any = true;
           step(new Input.InTransit(peer));
         }
@@ -324,6 +333,11 @@ final class CoreDriver {
       logger.debug(
           "{}: gives up a snapshot, since the log after it is too long", Keyspaces.nameOf(shard));
       step(new Input.GiveUpSnapshot());
+    }
+    if (log.isPresent()
+        && core.role() instanceof Role.Leader leader
+        && leader.onDiskAfter() != log.get().written().after()) {
+      step(new Input.OnDisk(log.get().written().after()));
     }
     compact();
   }
@@ -434,7 +448,7 @@ final class CoreDriver {
           Math.min(Math.min(applied, forLarge), Math.min(forReaders, retention.needsAfter()));
       compaction
           .due(core.log(), unneeded, Compaction.limits(core.log(), core.role(), share.log()))
-          .ifPresent(due -> step(new Input.Compact(due.index(), retention.spills())));
+          .ifPresent(due -> step(new Input.Compact(due.index(), retention.keepsOnDisk(core))));
     }
   }
 
@@ -485,7 +499,7 @@ final class CoreDriver {
   private void execute(Effect effect) {
     switch (effect) {
       case Effect.Send(NodeId to, Message.SnapshotChunk _)
-          when retention.withholdsChunks(core, to) || bytesInFlight(to) > MAX_CHUNK_BYTES -> {}
+          when retention.withholdsChunks() || bytesInFlight(to) > MAX_CHUNK_BYTES -> {}
       case Effect.Send(NodeId to, Message.SnapshotChunk chunk) ->
           snapshots.send(to, chunk, isPaced(to), whole -> sendChunk(to, chunk.chunk(), whole));
       case Effect.Send send when holdback.drops(send.message(), core) -> {}
@@ -705,6 +719,7 @@ final class CoreDriver {
   /** After a heartbeat: work that remains, or recent reads, keep the leader busy. */
   void afterHeartbeat() {
     reportedBusy = false;
+    sendFromDisk();
     boolean read = actors.reads().wereUsed();
     long now = environment.clock().nanos();
     if (core.isLeader() && (read || !core.isAtRest(now))) {

@@ -8,7 +8,6 @@ import dev.memdi.api.codec.NumberedRead;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.journal.RetainedSegments;
-import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.RaftCore;
@@ -17,15 +16,12 @@ import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.RequestCounter;
-import dev.memdi.raft.maintenance.EntryRetention;
-import dev.memdi.raft.maintenance.LogRetention;
 import dev.memdi.raft.maintenance.MaintenancePlan;
 import dev.memdi.raft.storage.Flusher;
 import dev.memdi.raft.storage.InitialState;
 import dev.memdi.raft.storage.LogEvent;
 import dev.memdi.raft.storage.LogWriter;
 import dev.memdi.raft.storage.SnapshotNotSavedException;
-import dev.memdi.raft.storage.SpillStore;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.SnapshotAssembler;
 import dev.memdi.store.Store;
@@ -33,7 +29,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -41,8 +36,6 @@ import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.apache.pekko.serialization.SerializationExtension;
-import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
  * Owns a replica's term, vote, log and commit index. {@link CoreDriver} passes each message to
@@ -234,7 +227,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
             new SnapshotTransfer(
                 shard, environment, actors.transfers(), thread, context.getSystem()),
             new BackPressure(environment, actors, thread),
-            sender -> retention(environment, thread, sender),
+            thread,
             capturedTo,
             this::runLater,
             context.getLog());
@@ -270,24 +263,6 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
 
   private void runLater(Duration delay, Runnable task) {
     var _ = getContext().scheduleOnce(delay, getContext().getSelf(), new Resume(runId, task));
-  }
-
-  private EntryRetention retention(
-      ReplicaEnvironment environment, Executor thread, BiConsumer<NodeId, Message> sender) {
-    if (environment.stores().isEmpty()) {
-      return new LogRetention(shard, environment.caches());
-    }
-    var serializer =
-        (SerializerWithStringManifest)
-            SerializationExtension.get(getContext().getSystem())
-                .findSerializerFor(LogEvent.of(new DurableChange.Settled()));
-    return new LogSpill(
-        shard,
-        environment,
-        () -> new SpillStore(environment.stores().get(), serializer),
-        actors.transfers(),
-        thread,
-        sender);
   }
 
   private static Optional<Flusher> flusher(

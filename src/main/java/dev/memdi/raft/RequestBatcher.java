@@ -7,7 +7,7 @@ import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.environment.GroupCommit;
 import dev.memdi.raft.environment.ReplicaEnvironment;
-import dev.memdi.raft.maintenance.EntryRetention;
+import dev.memdi.raft.maintenance.LogRetention;
 import dev.memdi.raft.maintenance.MaintenancePlan;
 import dev.memdi.raft.request.AskedFollowers;
 import dev.memdi.raft.storage.LogWriter;
@@ -133,7 +133,7 @@ final class RequestBatcher {
   }
 
   private long room() {
-    EntryRetention retention = driver.retention();
+    LogRetention retention = driver.retention();
     long room = retention.room();
     if (room != Long.MAX_VALUE
         && writes.waited(environment.clock().nanos()) >= retention.longestHold(core())) {

@@ -6,7 +6,6 @@ import dev.memdi.raft.core.Effect;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.Offers;
-import dev.memdi.raft.core.Progress;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
 import dev.memdi.raft.core.StepResult;
@@ -46,15 +45,8 @@ final class Coverage {
     if (input instanceof Input.SendDeferred && !step.now().isEmpty()) {
       count("entries deferred");
     }
-    if (input instanceof Input.Received(var from, Message.Appended appended)
-        && before.role() instanceof Role.Leader leader
-        && leader.snapshot() instanceof Role.SnapshotState.Ready ready
-        && leader.peers().get(from) instanceof Progress member
-        && member.mode() instanceof Progress.Mode.Installing
-        && appended.match() > member.match()
-        && appended.match() != ready.base().index()
-        && appended.match() < before.log().baseIndex()) {
-      count("entries from a spill");
+    if (input instanceof Input.SendPage && !step.now().isEmpty()) {
+      count("entries from disk");
     }
     if (!before.logComplete() && step.next().logComplete()) {
       count("regained");

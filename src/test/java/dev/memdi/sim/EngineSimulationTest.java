@@ -31,7 +31,7 @@ class EngineSimulationTest {
           "engine fails to read",
           "engine fails to sync",
           "engine fails to write",
-          "entries from a spill",
+          "entries from disk",
           "graceful stop",
           "power cut after a transfer",
           "power cut in a flush",

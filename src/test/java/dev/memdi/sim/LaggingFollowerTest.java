@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -67,6 +68,76 @@ class LaggingFollowerTest {
     write(1024 * KIB);
 
     assertCatchesUpWithoutSnapshot();
+  }
+
+  @Test
+  void leaderSlowsItsWritesForASlowVoterOnDisk() {
+    start(Scenario.threeNodes().onDisk());
+    slowFollower();
+
+    write(1536 * KIB);
+
+    assertCatchesUpWithoutSnapshot();
+  }
+
+  /** The leader saves a snapshot of its own meanwhile. */
+  @Test
+  void restartedFollowerCatchesUpFromTheLogOnDisk() {
+    start(Scenario.threeNodes().onDisk());
+    follower.kill();
+    write(300 * KIB);
+
+    cluster.start(follower);
+
+    assertCatchesUpWithoutSnapshot();
+  }
+
+  @Test
+  void deposedLeaderGetsTheEntriesThatReplaceItsOwnFromTheLogOnDisk() {
+    start(Scenario.threeNodes().onDisk());
+    SimNode deposed = leader;
+    var split = world.network().split(List.of(deposed));
+    for (int i = 0; i < 16; i++) {
+      submit(_ -> {});
+      world.run(Duration.ofMillis(10));
+    }
+    await(() -> cluster.leaderOf(0).filter(node -> node != deposed).isPresent());
+    leader = cluster.leaderOf(0).orElseThrow();
+    follower = deposed;
+    write(300 * KIB);
+    slowestWrite = 0;
+
+    split.heal();
+
+    assertCatchesUpWithoutSnapshot();
+  }
+
+  @Test
+  void nextLeaderContinuesFromItsOwnLogOnDisk() {
+    start(Scenario.threeNodes().onDisk());
+    follower.kill();
+    write(152 * KIB);
+    long before = commits.get(follower.name());
+    slowFollower();
+    cluster.start(follower);
+    await(() -> commits.get(follower.name()) > before);
+    assertThat(commits.get(follower.name())).isLessThan(before + 20);
+
+    leader.kill();
+
+    assertCatchesUpWithoutSnapshot();
+  }
+
+  @Test
+  void leaderDeletesTheEntriesOfAFollowerThatStaysAway() {
+    start(Scenario.threeNodes().onDisk());
+    follower.kill();
+    write(1024 * KIB);
+
+    cluster.start(follower);
+
+    awaitFollower();
+    assertThat(snapshots).isOne();
   }
 
   private void start(Scenario three) {
@@ -114,22 +185,20 @@ class LaggingFollowerTest {
     }
     unanswered++;
     long begun = world.nanos();
+    submit(outcome -> {
+      slowestWrite = Math.max(slowestWrite, world.nanos() - begun);
+      if (!(outcome instanceof Outcome.Done)) {
+        errors.add(outcome);
+      }
+      writeNext();
+      unanswered--;
+    });
+  }
+
+  private void submit(Consumer<Outcome> whenDone) {
     var set = Operation.Set.of(Key.utf8("k" + left % 8), Bytes.utf8("v".repeat(VALUE)));
     var request = new Request(set, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5));
-    cluster
-        .life(leader)
-        .orElseThrow()
-        .router(set.key())
-        .submit(
-            request,
-            outcome -> {
-              slowestWrite = Math.max(slowestWrite, world.nanos() - begun);
-              if (!(outcome instanceof Outcome.Done)) {
-                errors.add(outcome);
-              }
-              writeNext();
-              unanswered--;
-            });
+    cluster.life(leader).orElseThrow().router(set.key()).submit(request, whenDone);
   }
 
   private void await(BooleanSupplier condition) {

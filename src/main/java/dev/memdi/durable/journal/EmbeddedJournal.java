@@ -35,6 +35,13 @@ public final class EmbeddedJournal extends AsyncWriteJournal {
     SUBMIT
   }
 
+  /**
+   * Requests events of a log that is in use. The sender gets each, and then any other object.
+   * Pekko's replay would count as a recovery, after which a log that has lost events may write
+   * again.
+   */
+  public record Read(String id, long from, long to) {}
+
   /** The settings of the journal plugin; {@code reference.conf} documents them. */
   record Settings(
       Path directory,
@@ -140,8 +147,14 @@ public final class EmbeddedJournal extends AsyncWriteJournal {
   public PartialFunction<Object, BoxedUnit> receivePluginInternal() {
     return ReceiveBuilder.create()
         .matchEquals(Signal.SUBMIT, _ -> submitGathered())
+        .match(Read.class, read -> read(read, sender()))
         .build()
         .onMessage();
+  }
+
+  private void read(Read read, ActorRef to) {
+    Consumer<Object> reply = message -> to.tell(message, ActorRef.noSender());
+    replay(read, Long.MAX_VALUE, reply::accept, Answer.of(reply::accept, reply::accept));
   }
 
   private static boolean isUnforced(AtomicWrite message) {
@@ -192,12 +205,15 @@ public final class EmbeddedJournal extends AsyncWriteJournal {
       Consumer<PersistentRepr> replayCallback) {
     Promise<Void> promise = Promise.apply();
     Answer<Done> answer = Answer.of(_ -> promise.trySuccess(null), promise::tryFailure);
+    replay(new Read(persistenceId, fromSequenceNr, toSequenceNr), max, replayCallback, answer);
+    return promise.future();
+  }
+
+  private void replay(Read read, long max, Consumer<PersistentRepr> events, Answer<Done> answer) {
     Answer<ReplayPlan> planned =
         Answer.of(
-            plan ->
-                reader.tell(new JournalReader.Replay(plan, max, replayCallback, answer), self()),
+            plan -> reader.tell(new JournalReader.Replay(plan, max, events, answer), self()),
             answer::fail);
-    submit(new JournalRequest.Plan(persistenceId, fromSequenceNr, toSequenceNr, planned));
-    return promise.future();
+    submit(new JournalRequest.Plan(read.id(), read.from(), read.to(), planned));
   }
 }

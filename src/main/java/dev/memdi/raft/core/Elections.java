@@ -111,7 +111,8 @@ final class Elections {
             new Role.SnapshotState.None(),
             Optional.empty(),
             false,
-            0);
+            0,
+            Long.MAX_VALUE);
     s.effect(new Effect.BecameLeader(s.term, s.clock.offsetMillis(), lossy, lastIndex));
     LeaderReplication.append(s, firstOfTerm(s, claim.floor(), lossy));
   }

@@ -116,16 +116,22 @@ public sealed interface Input {
     }
   }
 
+  /** A member that lacks compacted entries after this index gets pages, and no snapshot. */
+  record OnDisk(long after) implements Input {}
+
+  /** A part of the leader's log, which it has read from its disk in this term for that member. */
+  record SendPage(NodeId peer, Log page) implements Input {}
+
   /** The entries after the leader's snapshot take too much memory. Its members start again. */
   record GiveUpSnapshot() implements Input {}
 
   /**
    * The log up to {@code index} may be compacted.
    *
-   * @param spilled whether the driver sends these entries itself to a member that lacks them, so
-   *     that a snapshot in progress does not need them in the log
+   * @param onDisk whether the disk keeps the entries after a snapshot in progress, so that the log
+   *     need not
    */
-  record Compact(long index, boolean spilled) implements Input {
+  record Compact(long index, boolean onDisk) implements Input {
     public Compact(long index) {
       this(index, false);
     }

@@ -3,6 +3,7 @@ package dev.memdi.raft.core;
 import dev.memdi.api.Burst;
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.log.Entry;
+import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.core.log.Payload;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,7 +138,7 @@ final class LeaderReplication {
       return;
     }
     boolean lacksCompacted = progress.next() - 1 < s.log.baseIndex();
-    if (lacksCompacted
+    if (progress.next() - 1 < s.leader().sendsAfter(s.log)
         && Elections.isHeard(s, peer)
         && !(progress.mode() instanceof Progress.Mode.Installing)) {
       progress = Snapshotting.begin(s, peer, progress);
@@ -218,6 +219,47 @@ final class LeaderReplication {
     return sent;
   }
 
+  static void onDisk(StepBuilder s, long after) {
+    if (s.leads()) {
+      s.role = s.leader().withOnDiskAfter(after);
+    }
+  }
+
+  /**
+   * Sends the committed entries of a page as far as the window allows. A probe asks for the page's
+   * start, so that a member with other entries is led back by whole pages.
+   */
+  static void sendPage(StepBuilder s, NodeId peer, Log page) {
+    Progress progress = s.leads() ? s.leader().peers().get(peer) : null;
+    if (progress == null || !page.holds(progress.next() - 1)) {
+      return;
+    }
+    long match = progress.match();
+    if (progress.mode() instanceof Progress.Mode.Probing probing && !probing.waiting()) {
+      long previous = Math.max(match, page.baseIndex());
+      sendFrom(s, peer, page, previous, List.of());
+      s.progress(peer, progress.at(match, previous + 1).in(new Progress.Mode.Probing(true)));
+    } else if (progress.mode() instanceof Progress.Mode.Streaming) {
+      long sent = page.floor(progress.next() - 1);
+      while (sent < Math.min(page.lastIndex(), s.log.baseIndex())
+          && page.bytesAfter(match) - page.bytesAfter(sent) < s.parameters.windowBytes()) {
+        List<Entry> entries =
+            page.entriesFrom(sent + 1, s.parameters.batchBytes()).stream()
+                .takeWhile(entry -> entry.last() <= s.commit)
+                .toList();
+        sendFrom(s, peer, page, sent, entries);
+        sent = entries.getLast().last();
+        s.progress(peer, progress.at(match, sent + 1).in(new Progress.Mode.Streaming(s.now)));
+      }
+    }
+  }
+
+  private static void sendFrom(
+      StepBuilder s, NodeId to, Log page, long after, List<Entry> entries) {
+    long term = page.termAt(after);
+    s.send(to, new Message.Append(s.term, after, term, entries, s.commit, s.now, s.shardTime()));
+  }
+
   /** Compacted entries have no size any more, so they count as a whole window. */
   private static long unacknowledgedBytes(StepBuilder s, long match, long next) {
     boolean areCompacted = match < Math.min(next - 1, s.log.baseIndex());
@@ -269,7 +311,8 @@ final class LeaderReplication {
     long match = Math.max(progress.match(), appended.match());
     Progress.Mode mode =
         switch (progress.mode()) {
-          case Progress.Mode.Installing installing when match < s.log.baseIndex() -> installing;
+          case Progress.Mode.Installing installing when match < s.leader().sendsAfter(s.log) ->
+              installing;
           case Progress.Mode.Streaming streaming when match == progress.match() -> streaming;
           default -> new Progress.Mode.Streaming(s.now, progress.isDeferred());
         };
@@ -288,6 +331,10 @@ final class LeaderReplication {
 
   private static void rejected(StepBuilder s, NodeId from, Message.Rejected rejected) {
     Progress progress = s.progress(from);
+    if (s.leader().sendsFromDisk(progress, s.log) && rejected.previousIndex() >= progress.next()) {
+      heartbeatRejected(s, from, progress, rejected.hintIndex());
+      return;
+    }
     boolean stale =
         switch (progress.mode()) {
           case Progress.Mode.Probing probing -> rejected.previousIndex() != progress.next() - 1;
@@ -306,6 +353,18 @@ final class LeaderReplication {
     long next = Math.max(Math.min(agreed + 1, rejected.previousIndex()), match + 1);
     s.progress(from, progress.at(match, next).in(new Progress.Mode.Probing(false)));
     send(s, from, true);
+  }
+
+  /**
+   * A member that gets pages rejects each heartbeat, since that names an entry in memory. So the
+   * leader starts again only if no answer is to be expected.
+   */
+  private static void heartbeatRejected(StepBuilder s, NodeId from, Progress progress, long hint) {
+    if (!(progress.mode() instanceof Progress.Mode.Streaming streaming)
+        || s.now - streaming.movedAt() > s.parameters.overdueNanos(s.parameters.windowBytes())) {
+      long next = Math.clamp(hint + 1, progress.match() + 1, progress.next());
+      s.progress(from, progress.at(progress.match(), next).in(new Progress.Mode.Probing(false)));
+    }
   }
 
   /** Commits the entries that a majority has (Raft paper §5.4.2). */

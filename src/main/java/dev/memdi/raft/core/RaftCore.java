@@ -273,6 +273,8 @@ public record RaftCore(
       case Input.GiveUpTransfer giveUp -> Membership.giveUpTransfer(builder);
       case Input.SnapshotTaken captured ->
           Snapshotting.captured(builder, captured.base(), captured.chunks(), captured.windows());
+      case Input.OnDisk(long after) -> LeaderReplication.onDisk(builder, after);
+      case Input.SendPage(NodeId peer, Log page) -> LeaderReplication.sendPage(builder, peer, page);
       case Input.GiveUpSnapshot giveUp -> Snapshotting.giveUp(builder);
       case Input.Compact compact -> Snapshotting.compact(builder, compact);
     }

@@ -74,6 +74,7 @@ public sealed interface Role {
    * @param leaseForfeited whether a transfer was started in this term: no lease of the term is
    *     valid after that
    * @param offered the highest index that was offered to any follower
+   * @param onDiskAfter see {@link Input.OnDisk}
    */
   record Leader(
       long firstIndex,
@@ -83,12 +84,38 @@ public sealed interface Role {
       SnapshotState snapshot,
       Optional<TransferState> transfer,
       boolean leaseForfeited,
-      long offered)
+      long offered,
+      long onDiskAfter)
       implements Role {
+
+    /** The entries after this index can be sent, from memory or from disk. */
+    long sendsAfter(Log log) {
+      return Math.min(log.baseIndex(), onDiskAfter);
+    }
+
+    /** Whether only the disk has the next entries for that member. */
+    public boolean sendsFromDisk(Progress member, Log log) {
+      return member.next() <= log.baseIndex()
+          && member.next() > onDiskAfter
+          && !(member.mode() instanceof Progress.Mode.Installing);
+    }
+
+    Leader withOnDiskAfter(long index) {
+      return new Leader(
+          firstIndex, persisted, peers, reads, snapshot, transfer, leaseForfeited, offered, index);
+    }
 
     Leader withPersisted(long index) {
       return new Leader(
-          firstIndex, index, peers, reads, snapshot, transfer, leaseForfeited, offered);
+          firstIndex,
+          index,
+          peers,
+          reads,
+          snapshot,
+          transfer,
+          leaseForfeited,
+          offered,
+          onDiskAfter);
     }
 
     Leader withOffered(long index) {
@@ -100,12 +127,21 @@ public sealed interface Role {
           snapshot,
           transfer,
           leaseForfeited,
-          Math.max(offered, index));
+          Math.max(offered, index),
+          onDiskAfter);
     }
 
     Leader withPeers(SortedMap<NodeId, Progress> progresses) {
       return new Leader(
-          firstIndex, persisted, progresses, reads, snapshot, transfer, leaseForfeited, offered);
+          firstIndex,
+          persisted,
+          progresses,
+          reads,
+          snapshot,
+          transfer,
+          leaseForfeited,
+          offered,
+          onDiskAfter);
     }
 
     Leader withReads(List<PendingRead> waiting) {
@@ -117,17 +153,27 @@ public sealed interface Role {
           snapshot,
           transfer,
           leaseForfeited,
-          offered);
+          offered,
+          onDiskAfter);
     }
 
     Leader withSnapshot(SnapshotState state) {
       return new Leader(
-          firstIndex, persisted, peers, reads, state, transfer, leaseForfeited, offered);
+          firstIndex,
+          persisted,
+          peers,
+          reads,
+          state,
+          transfer,
+          leaseForfeited,
+          offered,
+          onDiskAfter);
     }
 
     Leader withTransfer(Optional<TransferState> state) {
       boolean forfeited = leaseForfeited || state.map(TransferState::told).orElse(false);
-      return new Leader(firstIndex, persisted, peers, reads, snapshot, state, forfeited, offered);
+      return new Leader(
+          firstIndex, persisted, peers, reads, snapshot, state, forfeited, offered, onDiskAfter);
     }
   }
 

@@ -161,7 +161,7 @@ final class Snapshotting {
   static void compact(StepBuilder s, Input.Compact compact) {
     long upTo = Math.min(compact.index(), s.commit);
     if (s.leads() && s.leader().snapshot() instanceof Role.SnapshotState.Ready ready) {
-      upTo = compact.spilled() ? upTo : Math.min(upTo, ready.base().index());
+      upTo = compact.onDisk() ? upTo : Math.min(upTo, ready.base().index());
     } else if (s.leads() && s.leader().snapshot() instanceof Role.SnapshotState.Capturing) {
       return;
     }

@@ -15,6 +15,12 @@ import java.util.function.LongUnaryOperator;
  * that is sick or silent, or makes no progress.
  */
 public final class LagLimit {
+  /** Writes wait for a member that makes no progress for this many election timeouts. */
+  static final int PATIENCE = 3;
+
+  /** While writes outrun a member, their longest wait grows to two election timeouts at most. */
+  static final int MAX_DOUBLINGS = 3;
+
   private static final class Lag {
     long allowed; // bytes
     long position;
@@ -38,7 +44,7 @@ public final class LagLimit {
     return view.isSick(member.name());
   }
 
-  /** See {@link EntryRetention#room}. */
+  /** See {@link LogRetention#room}. */
   public long room() {
     return room;
   }
@@ -90,7 +96,8 @@ public final class LagLimit {
       lag.allowed = Math.max(limit, lacks + limit / 2);
       lag.position = member.position();
       lag.match = progress.match();
-      lag.progressAt = lag.roomAt = now;
+      lag.progressAt = now - timeout; // none yet: it may just have died
+      lag.roomAt = now;
       lags.put(member.id(), lag);
     }
     long chunks = progress.mode() instanceof Progress.Mode.Installing it ? it.acknowledged() : 0;
@@ -108,7 +115,7 @@ public final class LagLimit {
     lag.chunks = chunks;
     lag.allowed = Math.min(lag.allowed, lacks + limit);
     lag.roomAt = lacks < lag.allowed ? now : lag.roomAt;
-    lag.stuck |= now - lag.roomAt > EntryRetention.PATIENCE * timeout;
+    lag.stuck |= now - lag.roomAt > PATIENCE * timeout;
     if (!isSound || lag.stuck) {
       lag.allowed = Math.max(lag.allowed, lacks + limit / 2); // debt would stop writes later
       return false;
@@ -116,7 +123,7 @@ public final class LagLimit {
     room = Math.min(room, lag.allowed - lacks);
     if (votes && now - lag.progressAt < timeout) {
       long quarters = 4 * (lacks - lag.allowed) / limit;
-      doublings = Math.clamp(quarters, doublings, EntryRetention.MAX_DOUBLINGS);
+      doublings = Math.clamp(quarters, doublings, MAX_DOUBLINGS);
     }
     return true;
   }

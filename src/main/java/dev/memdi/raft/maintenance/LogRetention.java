@@ -2,30 +2,42 @@ package dev.memdi.raft.maintenance;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
-import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Progress;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
 import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.environment.CacheBudget;
+import dev.memdi.raft.storage.LogWriter;
+import dev.memdi.raft.storage.WrittenLog;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The retention of a leader whose table is in the heap, where the entries after a snapshot stay
- * too. Three quarters of the budget open with the chunks of a snapshot, and the rest while the
- * member stores it. Then the member must catch up, so writes get half of what it acknowledges. A
- * member that makes no progress blocks no writes, and loses its entries instead. Other voters keep
- * their entries within a {@link LagLimit}.
+ * Keeps the entries that a leader's members still need after a snapshot or a delay, and slows down
+ * writes within a {@link LagLimit} so that these members catch up. The entries stay on disk if they
+ * can, and else in the heap.
+ *
+ * <p>In the heap, three quarters of the budget open with the chunks of a snapshot, and the rest
+ * while the member stores it. Then the member must catch up, so writes get half of what it
+ * acknowledges. A member that makes no progress blocks no writes, and loses its entries instead.
  *
  * <p>Snapshots take turns once one blocks writes. If n of them were sent at once, each would have
  * an nth of the budget for n times as long.
  */
-public final class LogRetention implements EntryRetention {
+public final class LogRetention {
+  /** Each write waits for at most an election timeout divided by this. */
+  private static final int HOLDS_PER_TIMEOUT = 4;
+
+  /** The disk keeps this many logs for a member, and twice as many if writes wait for it. */
+  private static final int LOGS_ON_DISK = 2;
+
   /** A member that lacks less after its snapshot gets that at once. */
   private static final long MIN_BYTES = 64 << 10;
 
@@ -49,9 +61,11 @@ public final class LogRetention implements EntryRetention {
 
   private final int shard;
   private final CacheBudget caches;
+  private final Optional<LogWriter> writer;
+  private final BooleanSupplier isDiskTight;
   private final Set<NodeId> installing = new HashSet<>();
   private final Map<NodeId, Allowance> catchingUp = new HashMap<>();
-  private final LagLimit voters = new LagLimit();
+  private final LagLimit lags = new LagLimit();
   private final Allowance transfer = new Allowance();
   private Role.SnapshotState.@Nullable Ready snapshot;
   private long begunAt;
@@ -59,49 +73,72 @@ public final class LogRetention implements EntryRetention {
   private long reviewedAt;
   private long room = Long.MAX_VALUE;
   private long needsAfter = Long.MAX_VALUE;
+  private long onDiskAfter = Long.MAX_VALUE; // the disk keeps the entries after it, if needed
+  private long neededOnDisk;
+  private long snapshotBytes; // of the last transfer, until no member needs the disk
   private boolean usesBudget;
   private boolean waits;
   private boolean mayWait; // only once, so that each snapshot is sent in the end
   private long waitsSince;
   private int overruns; // snapshots in a row that the writes have outrun
 
-  public LogRetention(int shard, CacheBudget caches) {
+  /**
+   * @param writer empty if the log is only in memory
+   */
+  public LogRetention(
+      int shard, CacheBudget caches, Optional<LogWriter> writer, BooleanSupplier isDiskTight) {
+    this.writer = writer;
+    this.isDiskTight = isDiskTight;
     this.shard = shard;
     this.caches = caches;
   }
 
-  @Override
+  /** No write waits for a member that is sick in this view. */
   public void viewChanged(ClusterView view) {
-    voters.viewChanged(view);
+    lags.viewChanged(view);
   }
 
-  @Override
+  /** The bytes of writes that may be appended now, apart from those that have waited too long. */
   public long room() {
-    return Math.min(room, voters.room());
+    return Math.min(room, lags.room());
   }
 
-  /** It doubles with each snapshot that the writes outrun, so that one arrives in the end. */
-  @Override
+  /**
+   * Writes that have waited this many nanoseconds are appended without room. It doubles with each
+   * snapshot that the writes outrun, so that one arrives in the end.
+   */
   public long longestHold(RaftCore core) {
     return (core.parameters().quorumNanos() / HOLDS_PER_TIMEOUT)
-        << Math.max(overruns, voters.doublings());
+        << Math.max(overruns, lags.doublings());
   }
 
-  /** Another shard has the turn. */
-  @Override
-  public boolean withholdsChunks(RaftCore core, NodeId member) {
+  /** Whether another shard has the turn. */
+  public boolean withholdsChunks() {
     return waits;
   }
 
-  @Override
+  /** The log in the heap must not be compacted beyond this index. */
   public long needsAfter() {
     return needsAfter;
   }
 
-  @Override
+  /** Whether the disk keeps the entries after the leader's snapshot. */
+  public boolean keepsOnDisk(RaftCore core) {
+    return core.role() instanceof Role.Leader leader
+        && leader.snapshot() instanceof Role.SnapshotState.Ready ready
+        && ready.base().index() >= onDiskAfter;
+  }
+
+  /**
+   * Call it after each step. Returns false if the leader must give up its snapshot.
+   *
+   * @param heartbeat whether a learner that has caught up is promoted after this step
+   */
   public boolean review(RaftCore core, long now, boolean heartbeat) {
     room = Long.MAX_VALUE;
     needsAfter = Long.MAX_VALUE;
+    boolean usesDisk = writer.isPresent() && core.isLeader() && !isDiskTight.getAsBoolean();
+    onDiskAfter = usesDisk ? writer.get().written().after() : Long.MAX_VALUE;
     boolean keeps = true;
     if (!(core.role() instanceof Role.Leader leader)) {
       installing.clear();
@@ -113,10 +150,7 @@ public final class LogRetention implements EntryRetention {
       leader.peers().forEach((id, member) -> review(core, id, member, now, heartbeat));
       keeps = reviewSnapshot(core, leader, now);
     }
-    voters.begin(core);
-    if (core.role() instanceof Role.Leader leader) {
-      leader.peers().forEach((id, member) -> reviewVoter(core, id, member, now));
-    }
+    reviewLags(core, now, heartbeat);
     if (snapshot == null || transfer.stuck) {
       caches.endTurn(shard);
     }
@@ -132,11 +166,61 @@ public final class LogRetention implements EntryRetention {
     return keeps;
   }
 
-  @Override
-  public void noteTransfer(NodeId member, boolean inTransit) {}
+  private void reviewLags(RaftCore core, long now, boolean heartbeat) {
+    lags.begin(core);
+    neededOnDisk = Long.MAX_VALUE;
+    if (core.role() instanceof Role.Leader leader) {
+      leader
+          .peers()
+          .forEach((id, member) -> {
+            long position =
+                member.mode() instanceof Progress.Mode.Installing it
+                    ? it.snapshotIndex()
+                    : member.match();
+            if (position >= onDiskAfter && position != Long.MAX_VALUE) {
+              reviewOnDisk(core, id, member, position, now, heartbeat);
+            } else if (position == 0 && member.next() > onDiskAfter) { // it has not answered yet
+              keepOnDisk(onDiskAfter, 1, heartbeat);
+            } else {
+              reviewVoter(core, id, member, now);
+            }
+          });
+    }
+    if (writer.isPresent() && (heartbeat || !core.isLeader())) {
+      writer.get().written().keepAfter(neededOnDisk);
+      snapshotBytes = neededOnDisk < core.log().baseIndex() ? snapshotBytes : 0;
+    }
+  }
 
-  @Override
-  public void received(Input.Received received) {}
+  private void reviewOnDisk(
+      RaftCore core, NodeId id, Progress member, long position, long now, boolean heartbeat) {
+    Log log = core.log();
+    WrittenLog written = writer.orElseThrow().written();
+    LongUnaryOperator bytesAfter =
+        index ->
+            Math.max(
+                log.bytesAfter(index), index < log.baseIndex() ? written.bytesAfter(index) : 0);
+    var limits = caches.share().log();
+    var lagging = new LagLimit.Member(id, member, position, limits.chunkBytes());
+    boolean slows = lags.review(core, lagging, bytesAfter, limits.logBytes(), now);
+    keepOnDisk(position, slows ? 2 : 1, heartbeat);
+  }
+
+  /** Beyond twice the table and some logs, a new snapshot is cheaper than the entries. */
+  private void keepOnDisk(long after, int factor, boolean heartbeat) {
+    if (!heartbeat) {
+      return;
+    }
+    var limits = caches.share().log();
+    WrittenLog written = writer.orElseThrow().written();
+    long bytes = Math.max(written.bytesAfter(after), writer.get().retainedBytes());
+    if ((bytes - 2 * snapshotBytes) / LOGS_ON_DISK / factor <= limits.logBytes()
+        && (factor > 1
+            || snapshotBytes > 0
+            || written.eventsAfter(after) / LOGS_ON_DISK <= limits.logEntries())) {
+      neededOnDisk = Math.min(neededOnDisk, after);
+    }
+  }
 
   private void reviewVoter(RaftCore core, NodeId id, Progress member, long now) {
     Log log = core.log();
@@ -148,7 +232,7 @@ public final class LogRetention implements EntryRetention {
       return;
     }
     long limit = Math.max(caches.share().log().memoryLogBytes(), (long) quarter());
-    if (voters.review(core, new LagLimit.Member(id, member, match, 0), log::bytesAfter, limit, now)
+    if (lags.review(core, new LagLimit.Member(id, member, match, 0), log::bytesAfter, limit, now)
         && match < log.middle(core.commit()) // a compaction drops no more
         && log.bytesAfter(match + 1) - log.bytesAfter(core.commit()) <= 2 * limit) {
       needsAfter = Math.min(needsAfter, match);
@@ -159,6 +243,12 @@ public final class LogRetention implements EntryRetention {
     if (!(leader.snapshot() instanceof Role.SnapshotState.Ready ready)) {
       snapshot = null;
       return true;
+    }
+    snapshotBytes = (long) ready.chunks() * caches.share().log().chunkBytes();
+    if (keepsOnDisk(core) || ready.base().index() < core.log().baseIndex()) {
+      snapshot = null;
+      waits = false;
+      return keepsOnDisk(core);
     }
     long kept = core.log().bytesAfter(ready.base().index());
     if (waits && now - waitsSince < MAX_WAIT_NANOS && !caches.takeTurn(shard)) {
@@ -183,7 +273,7 @@ public final class LogRetention implements EntryRetention {
     transfer.stuck |=
         leader.peers().entrySet().stream()
             .filter(peer -> peer.getValue().mode() instanceof Progress.Mode.Installing)
-            .allMatch(peer -> voters.isSick(peer.getKey()));
+            .allMatch(peer -> lags.isSick(peer.getKey()));
     // the last chunk is acknowledged when all is on disk, which may take as long as the sending
     long storing = Math.max(core.parameters().storingNanos(), lastChunkAt - begunAt);
     if (transfer.position >= ready.chunks() - 1 && now - lastChunkAt < storing && !transfer.stuck) {
@@ -209,7 +299,10 @@ public final class LogRetention implements EntryRetention {
     if (member.mode() instanceof Progress.Mode.Installing) {
       installing.add(id);
     }
-    if (member.match() < core.log().baseIndex()) {
+    if (member.match() >= onDiskAfter) {
+      installing.remove(id);
+    }
+    if (member.match() < core.log().baseIndex() || member.match() >= onDiskAfter) {
       catchingUp.remove(id);
       return;
     }
@@ -233,7 +326,7 @@ public final class LogRetention implements EntryRetention {
       allowance.progressed(member.match(), -acknowledged / 2.0, now);
     }
     if (allowance != null
-        && (now - member.heardAt() >= core.parameters().quorumNanos() || voters.isSick(id))) {
+        && (now - member.heardAt() >= core.parameters().quorumNanos() || lags.isSick(id))) {
       allowance.stuck = true;
     }
     if (allowance != null && keeps(core, allowance, lacks, now)) {
@@ -245,9 +338,10 @@ public final class LogRetention implements EntryRetention {
     if (kept < allowance.bytes) {
       allowance.progressAt = now;
     }
-    allowance.stuck |= now - allowance.progressAt > PATIENCE * core.parameters().quorumNanos();
+    allowance.stuck |=
+        now - allowance.progressAt > LagLimit.PATIENCE * core.parameters().quorumNanos();
     if (!allowance.stuck && kept > Math.max(allowance.bytes + quarter(), 4 * quarter())) {
-      overruns = Math.min(overruns + 1, MAX_DOUBLINGS);
+      overruns = Math.min(overruns + 1, LagLimit.MAX_DOUBLINGS);
       allowance.stuck = true; // so that this counts once
       return false;
     } else if (!allowance.stuck) {

@@ -79,6 +79,7 @@ public final class LogWriter {
   private final Optional<WriteAhead.Lag> lag;
   private final RetainedSegments retainedSegments;
   private final SnapshotOnDisk onDisk;
+  private final WrittenLog written;
   private final ReplicaListener listener;
   private final int shard;
   private final Optional<Flusher> flusher;
@@ -125,6 +126,8 @@ public final class LogWriter {
     this.clock = environment.clock();
     Log held = core.log();
     this.onDisk = new SnapshotOnDisk(held.baseIndex());
+    this.written =
+        new WrittenLog(log::tell, retainedSegments, held, core.parameters().windowBytes());
     this.writeAhead = new WriteAhead(held.bytes(), held.entryCount(), runId << 40, lag);
     if (lag.isPresent() && !exposed) {
       note(new DurableChange.Exposed());
@@ -203,6 +206,20 @@ public final class LogWriter {
     }
   }
 
+  public WrittenLog written() {
+    return written;
+  }
+
+  /** This log's share of the journal, with the events of other logs that it keeps from deletion. */
+  public long retainedBytes() {
+    return retainedSegments.bytes(caches.share().extraLogs());
+  }
+
+  /** No snapshot would free the entries that a member needs. */
+  private long freeableBytes() {
+    return written.isKeeping() ? 0 : retainedBytes();
+  }
+
   /** Whether the log has confirmed every write. */
   public boolean isIdle() {
     return writeAhead.isIdle() && !owesLastSnapshot && !isSaving();
@@ -271,7 +288,7 @@ public final class LogWriter {
   public boolean isOverdue(RaftSettings.Snapshot limits) {
     TurnRules rules = core.rules();
     CacheBudget.Share share = caches.share();
-    return retainedSegments.bytes(share.extraLogs()) > rules.overdueAt(share.log().logBytes())
+    return freeableBytes() > rules.overdueAt(share.log().logBytes())
         || writeAhead.isSnapshotDue(
             rules.overdueAt(limits.logBytes()), rules.overdueAt(limits.logEntries()));
   }
@@ -303,7 +320,7 @@ public final class LogWriter {
   private boolean isOld() {
     CacheBudget.Share share = caches.share();
     long limit = (flusher.isPresent() ? share.engineLog() : share.log()).logBytes();
-    return retainedSegments.bytes(share.extraLogs()) > limit && !writeAhead.isRewriting();
+    return freeableBytes() > limit && !writeAhead.isRewriting();
   }
 
   /**
@@ -376,6 +393,7 @@ public final class LogWriter {
       case DurableLog.SnapshotFailed not -> {
         onDisk.ended(false);
         listener.saving(shard, onDisk.isSaving());
+        written.keepAfter(Long.MAX_VALUE); // the disk may be full
         flusher.ifPresent(it -> it.notSaved(not.ticket(), clock.nanos()));
         if (!writeAhead.snapshotFailed(not.ticket())) {
           throw new SnapshotNotSavedException(not.cause());
@@ -399,6 +417,7 @@ public final class LogWriter {
       if (next.get().snapshot().map(Chunked::chunks).orElse(null) instanceof Chunks(var saved, _)) {
         flusher.ifPresent(it -> it.saving(next.get().ticket(), saved));
       }
+      written.writes(next.get());
       log.tell(command(next.get()));
     }
     return Optional.empty();

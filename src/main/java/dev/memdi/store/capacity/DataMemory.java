@@ -318,6 +318,11 @@ public final class DataMemory implements IndexMemory.NodeHeap {
     listener.run();
   }
 
+  /** Whether this node's journal or engines have only their reserve left. */
+  public boolean isDiskTight() {
+    return logFullHere || diskFullHere;
+  }
+
   /** Takes that many bytes from the allowance; false if it is used up. */
   public boolean takeLogAllowance(long bytes) {
     return logAllowance.addAndGet(-bytes) > 0;

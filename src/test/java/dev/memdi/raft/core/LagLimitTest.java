@@ -87,11 +87,12 @@ class LagLimitTest {
   }
 
   @Test
-  void writesThatOutrunAVoterWaitLonger() {
-    write(18);
+  void writesThatOutrunAVoterWaitLongerOnlyIfItMakesProgress() {
+    write(27);
     assertThat(limit.doublings()).isZero();
 
-    write(8);
+    acknowledges(1);
+    assertThat(roomKib()).isNegative();
 
     assertThat(limit.doublings()).isEqualTo(2);
   }

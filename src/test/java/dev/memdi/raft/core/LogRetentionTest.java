@@ -11,6 +11,7 @@ import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.environment.CacheBudget;
 import dev.memdi.raft.maintenance.LogRetention;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** A leader in memory sends b a snapshot. Its log has 1 MiB of its own, and a budget of 2 MiB. */
@@ -22,7 +23,7 @@ class LogRetentionTest {
       Settings.from(ConfigFactory.parseString("memdi.limits.memory = 8MiB"));
   private final CacheBudget caches =
       new CacheBudget(settings.limits(), settings.raft(), 0, Accounts.ample());
-  private final LogRetention retention = new LogRetention(0, caches);
+  private final LogRetention retention = new LogRetention(0, caches, Optional.empty(), () -> false);
   private final Subject leader = Subject.leader("b", "c");
   private Log.Base base = beginSnapshot();
 
@@ -110,14 +111,14 @@ class LogRetentionTest {
     assertThat(review()).isFalse();
     leader.tell(new Input.GiveUpSnapshot());
     base = beginSnapshot();
-    assertThat(retention.withholdsChunks(leader.core, leader.core.self())).isTrue();
+    assertThat(retention.withholdsChunks()).isTrue();
     assertThat(retention.room()).isEqualTo(Long.MAX_VALUE);
     write(1025);
     assertThat(review()).isFalse();
 
     caches.endTurn(1);
     assertThat(capacityKib()).isEqualTo(1024);
-    assertThat(retention.withholdsChunks(leader.core, leader.core.self())).isFalse();
+    assertThat(retention.withholdsChunks()).isFalse();
     assertThat(caches.takeTurn(1)).isFalse();
     leader.acknowledged("b");
     assertThat(review()).isTrue();

@@ -98,6 +98,8 @@ final class Printout {
       case Input.SnapshotTaken captured ->
           "has a snapshot at %d in %d chunks".formatted(captured.base().index(), captured.chunks());
       case Input.InTransit transit -> "still sends to " + name(transit.peer());
+      case Input.OnDisk stored -> "has its log on disk after " + stored.after();
+      case Input.SendPage page -> "has read %s for %s".formatted(page.page(), name(page.peer()));
       case Input.GiveUpSnapshot _ -> "gives up its snapshot";
       case Input.Compact compact -> "may compact up to " + compact.index();
     };

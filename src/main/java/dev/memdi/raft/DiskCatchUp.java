@@ -1,0 +1,110 @@
+package dev.memdi.raft;
+
+import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.Input;
+import dev.memdi.raft.core.Progress;
+import dev.memdi.raft.core.RaftCore;
+import dev.memdi.raft.core.Role;
+import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.storage.WrittenLog;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives a leader's core the entries that its members lack, and that only its disk still has. It
+ * holds one page for each such member.
+ */
+final class DiskCatchUp {
+  /** After this many election timeouts without its page, a member gets a snapshot. */
+  private static final int PATIENCE = 10;
+
+  private static final class Reading {
+    final long term;
+    final long since;
+    boolean isRequested;
+    @Nullable Log page;
+
+    Reading(long term, long since) {
+      this.term = term;
+      this.since = since;
+    }
+  }
+
+  private final WrittenLog written;
+  private final Executor thread;
+  private final Runnable failed;
+  private final Map<NodeId, Reading> readings = new HashMap<>();
+
+  /**
+   * @param thread runs tasks on the thread that calls this object, and then {@link #send}
+   */
+  DiskCatchUp(WrittenLog written, Executor thread, Runnable failed) {
+    this.written = written;
+    this.thread = thread;
+    this.failed = failed;
+  }
+
+  /** Call it when a member has answered, a page has arrived, or time has passed. */
+  void send(RaftCore core, long now, Consumer<Input> step) {
+    if (!readings.isEmpty()) {
+      readings
+          .entrySet()
+          .removeIf(it -> it.getValue().term != core.term() || !reads(core, it.getKey(), now));
+    }
+    if (core.role() instanceof Role.Leader leader) {
+      leader
+          .peers()
+          .forEach((id, member) -> {
+            if (member.next() <= core.log().baseIndex() && reads(core, id, now)) {
+              send(core, id, member, now, step);
+            }
+          });
+    }
+  }
+
+  private static boolean reads(RaftCore core, NodeId id, long now) {
+    if (!(core.role() instanceof Role.Leader leader)) {
+      return false;
+    }
+    Progress member = leader.peers().get(id);
+    return member != null
+        && leader.sendsFromDisk(member, core.log())
+        && now - member.heardAt() < core.parameters().quorumNanos();
+  }
+
+  private void send(RaftCore core, NodeId id, Progress member, long now, Consumer<Input> step) {
+    long sent = member.next() - 1;
+    Reading reading = readings.computeIfAbsent(id, _ -> new Reading(core.term(), now));
+    Log page = reading.page;
+    if (page != null && page.holds(sent) && sent < page.lastIndex()) {
+      step.accept(new Input.SendPage(id, page));
+    } else if (page != null) {
+      if (sent != page.lastIndex() || member.match() >= page.baseIndex() || !isStreaming(member)) {
+        readings.remove(id); // so at most two pages are in flight
+        send(core, id, member, now, step);
+      }
+    } else if (now - reading.since > PATIENCE * core.parameters().quorumNanos()) {
+      giveUp();
+    } else if (!reading.isRequested) {
+      reading.isRequested =
+          written.read(
+              sent,
+              read ->
+                  thread.execute(
+                      () -> read.ifPresentOrElse(it -> reading.page = it, this::giveUp)));
+    }
+  }
+
+  private static boolean isStreaming(Progress member) {
+    return member.mode() instanceof Progress.Mode.Streaming;
+  }
+
+  private void giveUp() {
+    failed.run();
+    readings.clear();
+    written.giveUp();
+  }
+}
