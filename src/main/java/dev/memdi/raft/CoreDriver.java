@@ -208,6 +208,9 @@ final class CoreDriver {
     }
     if (received.message() instanceof SaveClaim claim) {
       turns.heard(received.from(), claim);
+      if (claim.state() == SaveClaim.State.SAVING) {
+        retention.saves(received.from(), environment.clock().nanos());
+      }
     } else if (received.message() instanceof Message.SnapshotChunk chunk) {
       snapshots.receive(
           new SnapshotTransfer.Arrival(chunk, () -> wouldKeep(received), () -> step(received)));

@@ -10,10 +10,14 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Use;
 import dev.memdi.raft.core.Effect;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
+import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.StepResult;
+import dev.memdi.sim.engine.Disturbance;
 import dev.memdi.sim.engine.LinkProfile;
 import dev.memdi.sim.engine.RunTrace;
 import dev.memdi.sim.engine.SimNode;
@@ -26,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.apache.pekko.persistence.SaveSnapshotSuccess;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +54,7 @@ class LaggingFollowerTest {
   private Cluster cluster;
   private SimNode leader;
   private SimNode follower;
+  private int keys = 8;
   private int left;
   private int unanswered;
   private int snapshots;
@@ -140,6 +146,33 @@ class LaggingFollowerTest {
     assertThat(snapshots).isOne();
   }
 
+  /** The old values of its own snapshot fill the follower's heap, so it ignores entries. */
+  @Test
+  void leaderSlowsItsWritesForAVoterThatAwaitsItsSave() {
+    var turns =
+        new SafetyRules() {
+          @Override
+          public long minTableBytesForTurns() {
+            return 0;
+          }
+        };
+    start(Scenario.threeNodes().onDisk().with(Bug.of("turns", turns)));
+    keys = 32;
+    write(keys * VALUE);
+    MemoryAccount account = MemoryAccount.of(follower.system());
+    account.reserve(Use.SNAPSHOTS).set(account.rules().total());
+    Disturbance save =
+        world.withhold(
+            (node, _, message) -> node == follower && message instanceof SaveSnapshotSuccess);
+    world.schedule(Duration.ofSeconds(10), save::heal);
+
+    write(2048 * KIB);
+
+    awaitFollower();
+    assertThat(snapshots).as("snapshots").isZero();
+    assertThat(errors).isEmpty();
+  }
+
   private void start(Scenario three) {
     Scenario scenario = three.ofOneShard();
     Watchers watchers = new Watchers(world, new Coverage(), scenario.bug().lossRules());
@@ -196,7 +229,7 @@ class LaggingFollowerTest {
   }
 
   private void submit(Consumer<Outcome> whenDone) {
-    var set = Operation.Set.of(Key.utf8("k" + left % 8), Bytes.utf8("v".repeat(VALUE)));
+    var set = Operation.Set.of(Key.utf8("k" + left % keys), Bytes.utf8("v".repeat(VALUE)));
     var request = new Request(set, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5));
     cluster.life(leader).orElseThrow().router(set.key()).submit(request, whenDone);
   }

@@ -40,6 +40,15 @@ public final class LagLimit {
     view = changed;
   }
 
+  /** A member that saves may lack the memory for entries until it is done, which is progress. */
+  public void saves(NodeId member, long now) {
+    Lag lag = lags.get(member);
+    if (lag != null) {
+      lag.progressAt = lag.roomAt = now;
+      lag.stuck = false;
+    }
+  }
+
   public boolean isSick(NodeId member) {
     return view.isSick(member.name());
   }

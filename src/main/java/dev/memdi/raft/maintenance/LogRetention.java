@@ -98,6 +98,11 @@ public final class LogRetention {
     lags.viewChanged(view);
   }
 
+  /** See {@link LagLimit#saves}. */
+  public void saves(NodeId member, long now) {
+    lags.saves(member, now);
+  }
+
   /** The bytes of writes that may be appended now, apart from those that have waited too long. */
   public long room() {
     return Math.min(room, lags.room());
