@@ -214,8 +214,18 @@ public final class MembershipPlan {
         && core.configuration()
             .majority(id -> {
               Progress progress = leader.peers().get(id);
-              return !view.isSick(id.name()) && (progress == null || answers(core, progress, now));
+              return progress == null
+                  ? !view.isSick(id.name())
+                  : answers(core, progress, now)
+                      && (!view.isSick(id.name()) || hasOutrun(core, leader, progress));
             });
+  }
+
+  /** A verdict outlasts its cause. A voter's disk works if it has all that the leader's lacks. */
+  private static boolean hasOutrun(RaftCore core, Role.Leader leader, Progress voter) {
+    return !core.parameters().inMemory()
+        && voter.match() == core.log().lastIndex()
+        && voter.match() > leader.persisted();
   }
 
   /**

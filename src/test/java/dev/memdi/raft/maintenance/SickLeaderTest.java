@@ -112,7 +112,15 @@ class SickLeaderTest {
   }
 
   @Test
+  void sickLeaderCountsOnASickVoterThatHasStoredWhatItsOwnDiskLacks() {
+    areSick(A, B);
+
+    assertThat(plan.transfer(core, now)).contains(new Input.Transfer(C));
+  }
+
+  @Test
   void sickLeaderStaysIfItsSuccessorWouldNeedASickOrSilentVoter() {
+    step(new Input.Persisted(core.log().lastIndex(), 1, 1));
     areSick(A, B);
     assertThat(inTheLongRun()).isEmpty();
 
