@@ -145,12 +145,14 @@ final class HealthNotes implements Peers.StatefulService {
     out.putSigned(vitals.mean());
     out.putSigned(vitals.sinceWrite());
     out.putSigned(vitals.bytes());
+    out.putSigned(vitals.largest());
     return out.toBytes();
   }
 
   /** A later release may add values at the end. */
   private static Vitals read(ByteReader in) {
     return new Vitals(
+        in.takeSigned(),
         in.takeSigned(),
         in.takeSigned(),
         in.takeSigned(),

@@ -48,7 +48,7 @@ public final class HealthJudge {
 
   private final Map<Sickness, String> worse = new EnumMap<>(Sickness.class); // with the evidence
   private Optional<Verdict> verdict = Optional.empty();
-  private Vitals own = new Vitals(0, 0, 0, 0, 0, 0, 0, 0, 0);
+  private Vitals own = new Vitals(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
   private Optional<Vitals> asking = Optional.empty(); // the own ones at that time
   private long tickedAt;
   private long askedAt;
@@ -138,7 +138,13 @@ public final class HealthJudge {
   /** Nodes make large writes, such as of a new segment, at different times. */
   private boolean copes(Vitals peer, Vitals mine) {
     long forThatSize = isStalled() ? 0 : peer.perMebibyte() * (mine.openBytes() >> 20);
-    return Math.max(RATIO * peer.longest(), 2 * forThatSize) <= mine.open();
+    double larger = isStalled() ? 1 : timesLarger(mine.openBytes(), peer);
+    return Math.max(RATIO * larger * peer.longest(), 2.0 * forThatSize) <= mine.open();
+  }
+
+  /** A disk for which no commit waits gets larger batches than the others, which take longer. */
+  private static double timesLarger(long bytes, Vitals peer) {
+    return peer.largest() == 0 ? 1 : Math.max(1, (double) bytes / peer.largest());
   }
 
   /** Whether the peer's disk has worked during this node's open write. An idle one can't tell. */
@@ -149,7 +155,7 @@ public final class HealthJudge {
 
   /** A node that writes more, such as a snapshot, may take longer by that factor. */
   private static double moreBytes(Vitals mine, Vitals peer) {
-    return Math.max(1, (mine.bytes() + 1.0) / (peer.bytes() + 1.0));
+    return Math.max(timesLarger(mine.largest(), peer), (mine.bytes() + 1.0) / (peer.bytes() + 1.0));
   }
 
   private void compare(

@@ -13,6 +13,7 @@ package dev.memdi.health.core;
  * @param mean the time of a finished write; 0 if there was none
  * @param sinceWrite how long ago its latest finished write began
  * @param bytes of its logs and snapshots; 0 if its journal does not tell
+ * @param largest the bytes of its largest finished write
  */
 public record Vitals(
     long latePercent,
@@ -23,4 +24,5 @@ public record Vitals(
     long longest,
     long mean,
     long sinceWrite,
-    long bytes) {}
+    long bytes,
+    long largest) {}

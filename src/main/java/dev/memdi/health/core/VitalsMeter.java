@@ -33,6 +33,7 @@ public final class VitalsMeter {
     long writes;
     long longest;
     long bytes;
+    long largest;
 
     void add(Span other) {
       length += other.length;
@@ -42,6 +43,7 @@ public final class VitalsMeter {
       writes += other.writes;
       longest = Math.max(longest, other.longest);
       bytes += other.bytes;
+      largest = Math.max(largest, other.largest);
     }
   }
 
@@ -74,6 +76,7 @@ public final class VitalsMeter {
     if (openBytes >= LARGE_BYTES) {
       perMebibyte = (now - begunAt) / (openBytes >> 20);
     }
+    current.largest = Math.max(current.largest, openBytes);
     openBytes = 0;
     finished++;
   }
@@ -130,6 +133,7 @@ public final class VitalsMeter {
         Math.max(Math.max(window.longest, current.longest), age(now)),
         window.writes == 0 ? 0 : Math.max(1, window.busy / window.writes),
         now - latestWrite,
-        window.bytes);
+        window.bytes,
+        Math.max(window.largest, current.largest));
   }
 }
