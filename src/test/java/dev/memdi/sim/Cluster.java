@@ -136,6 +136,7 @@ final class Cluster {
   private final Map<String, ClusterCatalog> comparedCatalogs = new HashMap<>();
   private ClusterCatalog catalog = ClusterCatalog.NONE;
   private CreatedKeyspaces recorded = CreatedKeyspaces.NONE;
+  private Optional<SimHealth> health = Optional.empty();
   private long removalsSettledAt;
   private long incarnations;
   private boolean requiresCatalog;
@@ -293,7 +294,10 @@ final class Cluster {
             return Behaviors.same();
           });
         }),
-        config.withOnlyPath("pekko.remote").withFallback(PEKKO));
+        config
+            .withOnlyPath("pekko.remote")
+            .withFallback(config.withOnlyPath("memdi-journal"))
+            .withFallback(PEKKO));
   }
 
   /** Several faults may want to start a machine that is down. */
@@ -402,6 +406,7 @@ final class Cluster {
     lives.put(life.machine().name(), life);
     members.keySet().removeIf(member -> machines.get(member) == life.machine());
     members.put(life.id(), true);
+    health.ifPresent(judges -> judges.started(life.machine()));
     spread();
   }
 
@@ -448,18 +453,34 @@ final class Cluster {
   }
 
   private void show(Life life, ClusterView members) {
+    Map<String, Sickness> claims = claimed.getOrDefault(life.machine().name(), Map.of());
     ClusterView view =
         new ClusterView(members.nodes(), links.reachOf(life.id()))
-            .withSick(claimed.getOrDefault(life.machine().name(), Map.of()));
+            .withSick(claims.isEmpty() ? verdicts() : claims);
     if (directories.filter(all -> all.show(life.machine(), view)).isEmpty()) {
       life.guardian().tell(new NodeGuardian.ViewChanged(view));
     }
   }
 
-  /** From now on that node has these verdicts on the health of all, whatever is true. */
+  /** From now on the nodes judge their health. Without that, none is sick. */
+  void judgeHealth() {
+    SimHealth judges = new SimHealth(world, () -> lives.values().forEach(this::showNow));
+    health = Optional.of(judges);
+    lives.values().forEach(life -> judges.started(life.machine()));
+  }
+
+  Map<String, Sickness> verdicts() {
+    return health.map(SimHealth::verdicts).orElse(Map.of());
+  }
+
+  private void showNow(Life life) {
+    life.machine().schedule(Duration.ZERO, () -> show(life, view()));
+  }
+
+  /** From now on that node has these verdicts on all nodes, or the true ones if they are none. */
   void claimSick(SimNode observer, Map<String, Sickness> verdicts) {
     claimed.put(observer.name(), verdicts);
-    life(observer).ifPresent(life -> observer.schedule(Duration.ZERO, () -> show(life, view())));
+    life(observer).ifPresent(this::showNow);
   }
 
   /** Unlike the membership, a node's own links report without a further delay. */
@@ -469,7 +490,7 @@ final class Cluster {
     List<NodeId> changed = links.check(present);
     for (Life life : lives.values()) {
       if (changed.contains(life.id())) {
-        life.machine().schedule(Duration.ZERO, () -> show(life, view()));
+        showNow(life);
       }
     }
     world.schedule(SimLinks.INTERVAL, this::watchLinks);
@@ -674,6 +695,10 @@ final class Cluster {
 
   Optional<Life> life(SimNode machine) {
     return Optional.ofNullable(lives.get(machine.name()));
+  }
+
+  SimLinks links() {
+    return links;
   }
 
   ObservedResponses responses() {

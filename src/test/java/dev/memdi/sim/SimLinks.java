@@ -23,6 +23,7 @@ final class SimLinks {
   private static final long BROKEN_AFTER = Duration.ofMillis(3_400).toNanos();
 
   private final World world;
+  private final List<SimNode> starved = new ArrayList<>();
   private Map<Reach.BrokenLink, Long> downSince = new HashMap<>();
   private SortedMap<NodeId, Reach> verdicts = new TreeMap<>();
 
@@ -56,8 +57,13 @@ final class SimLinks {
     return changed;
   }
 
-  private static boolean runs(SimNode machine) {
-    return machine.alive() && !machine.paused();
+  /** The pauses of a starved node are too short for its links to count as down. */
+  void starves(SimNode machine, boolean now) {
+    var _ = now ? starved.add(machine) : starved.remove(machine);
+  }
+
+  private boolean runs(SimNode machine) {
+    return machine.alive() && (!machine.paused() || starved.contains(machine));
   }
 
   private Reach verdict(NodeId self, List<NodeId> all) {

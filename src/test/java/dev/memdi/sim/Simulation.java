@@ -77,6 +77,7 @@ final class Simulation implements AutoCloseable {
   private final DiskNemesis disks;
   private final Optional<RandomReshardings> resharder;
   private Optional<FieldWriters> fieldWriters = Optional.empty();
+  private Optional<SickNodes> sickNodes = Optional.empty();
   private Optional<ExtraClients> extra = Optional.empty();
   private Optional<SimTransactions> transactions = Optional.empty();
 
@@ -169,6 +170,12 @@ final class Simulation implements AutoCloseable {
     return this;
   }
 
+  /** Nodes also fall sick, judge their health, and believe in false verdicts. */
+  Simulation withSickNodes() {
+    sickNodes = Optional.of(new SickNodes(world, cluster));
+    return this;
+  }
+
   Report run() {
     cluster.remind();
     await(() -> cluster.isWhole(voters()), BOOTSTRAP_WITHIN, "the shards do not bootstrap");
@@ -178,6 +185,7 @@ final class Simulation implements AutoCloseable {
     transactions.ifPresent(SimTransactions::play);
     resharder.ifPresent(RandomReshardings::play);
     playFaults();
+    sickNodes.ifPresent(sick -> sick.play(scenario.trouble()));
     disturbLeadership();
     if (!hasCatalog) { // the catalog never takes a removed process back
       new Removals(world, cluster, scenario, coverage).play();

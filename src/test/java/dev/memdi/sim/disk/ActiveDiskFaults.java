@@ -16,6 +16,7 @@ public final class ActiveDiskFaults {
   private Duration extraDelay = Duration.ZERO;
   private long bandwidth = Long.MAX_VALUE;
   private boolean hangs;
+  private DiskListener listener = DiskListener.NONE;
 
   /** Limits the disk to this many bytes. Existing data stays. */
   public void capacity(long bytes) {
@@ -51,6 +52,14 @@ public final class ActiveDiskFaults {
   /** While the disk hangs, no fsync ends. */
   public void hang(boolean now) {
     hangs = now;
+  }
+
+  public void listen(DiskListener next) {
+    listener = next;
+  }
+
+  DiskListener listener() {
+    return listener;
   }
 
   boolean hangs() {

@@ -177,8 +177,10 @@ final class OpenDisk implements Disk {
     boolean fails = disk.troubles().forceFails(disk.random());
     Duration delay = disk.troubles().delay(disk.random()).plus(disk.troubles().transferTime(bytes));
     var done = new CompletableFuture<Void>();
+    Runnable ended = disk.troubles().listener().forcing(what, bytes);
     Runnable end =
         () -> {
+          ended.run();
           if (!disk.isOpenAs(this)) {
             done.completeExceptionally(new IOException(disk.place() + " is not open"));
           } else if (fails) {
