@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The handshake at the start of a connection, before it becomes a link. The client proves that it
@@ -89,7 +90,10 @@ final class LinkHandshake {
     private void helloReceived(ChannelHandlerContext context, Hello hello) {
       boolean known = MessageDigest.isEqual(hello.token().array(), token.array());
       if (!known || !hello.to().equals(self)) {
-        LOG.warn("{} connected to the link port without a valid offer", remote(context));
+        boolean isForPredecessor =
+            hello.to().name().equals(self.name()) && !hello.to().equals(self); // at each restart
+        LOG.atLevel(isForPredecessor ? Level.DEBUG : Level.WARN)
+            .log("{} connected to the link port without a valid offer", remote(context));
         var _ = context.close();
         return;
       }

@@ -7,11 +7,13 @@ import dev.memdi.api.Answers;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
 import dev.memdi.link.LinkHandshake.Hello;
+import dev.memdi.testing.LogLines;
 import dev.memdi.tls.TestCertificates;
 import dev.memdi.tls.Tls;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -103,6 +105,22 @@ class LinkHandshakeTest {
     answer(message);
     move(listening, connecting);
     assertThat(receiver.receiveMessage()).isEqualTo(message);
+  }
+
+  @Test
+  void onlyHelloForAnEarlierProcessIsRefusedWithoutWarning() {
+    assertThat(warningsOf(new NodeId("b", 3))).isEmpty();
+    assertThat(warningsOf(new NodeId("c", 2))).hasSize(1);
+  }
+
+  private List<String> warningsOf(NodeId listener) {
+    var server = new LinkHandshake.Server(connector(), listener, Bytes.EMPTY, Bytes.EMPTY);
+    EmbeddedChannel port = new EmbeddedChannel(server);
+    try (LogLines log = new LogLines(PeerLinks.class.getName())) {
+      move(new EmbeddedChannel(said()), port);
+      assertThat(port.isOpen()).isFalse();
+      return log.lines().stream().filter(line -> line.startsWith("embedded ")).toList();
+    }
   }
 
   /** Anybody can listen at the port of a dead node, and gets the token from the next attempt. */
