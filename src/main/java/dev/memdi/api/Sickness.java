@@ -9,7 +9,7 @@ public enum Sickness {
   HUNG_DISK("its disk hangs"),
   /** Its writes and fsyncs end, but take much longer than those of the other nodes. */
   SLOW_DISK("its disk is much slower than those of the other nodes"),
-  /** Its event loops run much later than those of the other nodes. */
+  /** Its timers fire much later than those of the other nodes. */
   STARVED("its process gets too little CPU time");
 
   private final String text;

@@ -6,8 +6,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Shows a node's health to Prometheus. */
@@ -23,7 +24,7 @@ final class HealthMeters {
   private final MeterRegistry registry;
   private final Timer fsyncs;
 
-  HealthMeters(MeterRegistry registry, Predicate<Sickness> has) {
+  HealthMeters(MeterRegistry registry, Supplier<Optional<Sickness>> sickness) {
     this.registry = registry;
     this.fsyncs =
         Timer.builder("memdi.fsync")
@@ -31,7 +32,7 @@ final class HealthMeters {
             .serviceLevelObjectives(BUCKETS)
             .register(registry);
     for (Sickness cause : Sickness.values()) {
-      Gauge.builder("memdi.node.sick", () -> has.test(cause) ? 1 : 0)
+      Gauge.builder("memdi.node.sick", () -> sickness.get().equals(Optional.of(cause)) ? 1 : 0)
           .description("1 while this node is sick for that cause")
           .tag("cause", cause.name().toLowerCase(Locale.ROOT).replace('_', '-'))
           .register(registry);

@@ -2,7 +2,6 @@ package dev.memdi.health;
 
 import dev.memdi.api.Clock;
 import dev.memdi.api.Finding;
-import dev.memdi.api.Sickness;
 import dev.memdi.cluster.HealthChanged;
 import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
@@ -59,7 +58,7 @@ public final class HealthMonitor implements LogWrites.Observer {
   private final HealthJudge judge; // guarded by this
   private long collected;
   private long pingedAt;
-  private Optional<Verdict> announced = Optional.empty(); // guarded by notes
+  private Optional<Verdict> pinged = Optional.empty();
 
   HealthMonitor(Surroundings around, Peers peers, MeterRegistry registry) {
     this.around = around;
@@ -67,7 +66,7 @@ public final class HealthMonitor implements LogWrites.Observer {
     this.peers = peers;
     this.meter = new VitalsMeter(clock.nanos());
     this.judge = new HealthJudge(clock.nanos());
-    this.meters = new HealthMeters(registry, this::has);
+    this.meters = new HealthMeters(registry, () -> verdict().map(Verdict::cause));
     this.notes = new HealthNotes(peers, clock, meters, this::vitals, around.changes());
     this.pingedAt = clock.nanos();
     peers.serve(PeerNote.Topic.HEALTH, notes);
@@ -104,23 +103,17 @@ public final class HealthMonitor implements LogWrites.Observer {
   public synchronized LogWrites.Write begin() {
     long begunAt = clock.nanos();
     meter.writeBegun(begunAt);
-    return isDurable -> {
-      if (isDurable) {
-        meters.fsync(ended(begunAt));
-      } else {
-        dropped(begunAt);
-      }
-    };
+    return isDurable -> ended(begunAt, isDurable);
   }
 
-  private synchronized long ended(long begunAt) {
-    long now = clock.nanos();
-    meter.writeEnded(begunAt, now);
-    return now - begunAt;
-  }
-
-  private synchronized void dropped(long begunAt) {
-    meter.writeDropped(begunAt);
+  private synchronized void ended(long begunAt, boolean isDurable) {
+    if (isDurable) {
+      long now = clock.nanos();
+      meter.writeEnded(begunAt, now);
+      meters.fsync(now - begunAt);
+    } else {
+      meter.writeDropped(begunAt);
+    }
   }
 
   @Override
@@ -133,42 +126,20 @@ public final class HealthMonitor implements LogWrites.Observer {
     long before = collected;
     collected = around.collecting().getAsLong();
     Duration next = meter.tick(now, now - due, collected - before);
-    Optional<Verdict> earlier = judge.verdict();
-    if (judge.tick(now, meter.vitals(now))) {
-      around.worker().execute(() -> notes.ask(this::answered));
+    around.timer().accept(next, () -> tick(now + next.toNanos())); // whatever fails below
+    Vitals own = meter.vitals(now);
+    if (judge.tick(now, own)) {
+      around.worker().execute(() -> notes.ask(others -> answered(own, others)));
     }
-    if (!judge.verdict().equals(earlier)) {
-      around.worker().execute(this::announce);
-    }
-    if (now - pingedAt >= PING_NANOS) {
+    if (!judge.verdict().equals(pinged) || now - pingedAt >= PING_NANOS) {
+      pinged = judge.verdict();
       pingedAt = now;
-      around.worker().execute(notes::ping);
-    }
-    around.timer().accept(next, () -> tick(now + next.toNanos()));
-  }
-
-  private void answered(List<Vitals> others) {
-    synchronized (this) {
-      judge.answered(clock.nanos(), others);
-    }
-    announce();
-  }
-
-  private void announce() {
-    synchronized (notes) {
-      Optional<Verdict> now = verdict();
-      if (!now.equals(announced)) {
-        announced = now;
-        notes.announce(now.map(Verdict::cause));
-        now.ifPresentOrElse(
-            sick -> LOG.warn("this node is sick, and gives way to the others: {}", text(sick)),
-            () -> LOG.info("this node is well again"));
-      }
+      around.worker().execute(() -> notes.ping(this::verdict));
     }
   }
 
-  private static String text(Verdict verdict) {
-    return "%s (%s)".formatted(verdict.cause().text(), verdict.evidence());
+  private synchronized void answered(Vitals own, List<Vitals> others) {
+    judge.answered(clock.nanos(), own, others);
   }
 
   private synchronized Vitals vitals() {
@@ -183,16 +154,12 @@ public final class HealthMonitor implements LogWrites.Observer {
     return judge.isStalled();
   }
 
-  private boolean has(Sickness cause) {
-    return verdict().filter(sick -> sick.cause() == cause).isPresent();
-  }
-
   /**
    * @param onDisk the keyspaces whose requests wait for a log, unless two other nodes take over
    */
   public List<Finding> findings(List<String> onDisk) {
     List<Finding> findings = new ArrayList<>();
-    verdict().ifPresent(sick -> findings.add(new Finding(Finding.Kind.NODE_SICK, text(sick))));
+    verdict().ifPresent(sick -> findings.add(new Finding(Finding.Kind.NODE_SICK, sick.text())));
     if (isStalled()) {
       boolean isReplaced = !findings.isEmpty() && peers.running().size() >= 2;
       findings.add(

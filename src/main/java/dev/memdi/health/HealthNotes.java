@@ -9,6 +9,7 @@ import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.cluster.HealthChanged;
 import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
+import dev.memdi.health.core.HealthJudge.Verdict;
 import dev.memdi.health.core.Vitals;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -20,21 +21,24 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Exchanges values and verdicts with the other nodes, and measures the round trips to them. Nodes
  * of release 0.6.0 ignore the topic. Thread-safe.
  */
 final class HealthNotes implements Peers.StatefulService {
+  private static final Logger LOG = LoggerFactory.getLogger(HealthNotes.class);
   private static final int QUESTION = 0;
 
-  /** The name is the sender's sickness, or empty. */
-  private static final int VERDICT = 1;
+  /**
+   * The number is the sender's time, which the echo returns. The name is its sickness, or empty: a
+   * node that starts, or that the sender had forgotten, may have missed a change.
+   */
+  private static final int PING = 1;
 
-  /** The number is the sender's time, which the echo returns. */
-  private static final int PING = 2;
-
-  private static final int ECHO = 3;
+  private static final int ECHO = 2;
 
   private final Peers peers;
   private final Clock clock;
@@ -59,7 +63,7 @@ final class HealthNotes implements Peers.StatefulService {
 
   /** Passes on the values of the peers that answer in time, and are not sick. */
   void ask(Consumer<List<Vitals>> then) {
-    peers.ask(note(QUESTION, 0, Bytes.EMPTY), answers -> then.accept(ofSoundPeers(answers)));
+    peers.ask(note(QUESTION, 0, ""), answers -> then.accept(ofSoundPeers(answers)));
   }
 
   private synchronized List<Vitals> ofSoundPeers(Map<NodeId, Bytes> answers) {
@@ -69,32 +73,28 @@ final class HealthNotes implements Peers.StatefulService {
         .toList();
   }
 
-  /** Tells all nodes this one's verdict. */
-  synchronized void announce(Optional<Sickness> cause) {
-    set(peers.self(), cause);
-    peers.nodes().forEach(node -> peers.sendState(node, verdict()));
+  /** Tells the others this node's sickness. A silent one gets only its changes. */
+  synchronized void ping(Supplier<Optional<Verdict>> latest) {
+    Optional<Verdict> verdict = latest.get();
+    boolean hasChanged = set(peers.self(), verdict.map(Verdict::cause));
+    peers.nodes().stream().filter(node -> hasChanged || peers.answers(node)).forEach(this::ping);
+    if (hasChanged) {
+      verdict.ifPresentOrElse(
+          it -> LOG.warn("this node is sick, and gives way to the others: {}", it.text()),
+          () -> LOG.info("this node is well again"));
+    }
   }
 
-  /** Also repeats a sickness, since a node that starts may get notes before it has this service. */
-  void ping() {
-    for (NodeId node : peers.nodes()) {
-      if (peers.answers(node)) {
-        peers.send(node, note(PING, clock.nanos(), Bytes.EMPTY));
-        greet(node);
-      }
-    }
+  private void ping(NodeId node) {
+    Sickness cause = sick.get(peers.self());
+    peers.sendState(node, note(PING, clock.nanos(), cause == null ? "" : cause.name()));
   }
 
   @Override
   public synchronized void greet(NodeId node) {
     if (sick.containsKey(peers.self())) {
-      peers.sendState(node, verdict());
+      ping(node);
     }
-  }
-
-  private PeerNote verdict() {
-    Sickness cause = sick.get(peers.self());
-    return note(VERDICT, 0, cause == null ? Bytes.EMPTY : Bytes.utf8(cause.name()));
   }
 
   @Override
@@ -112,26 +112,27 @@ final class HealthNotes implements Peers.StatefulService {
       return write(own.get());
     } else if (!peers.nodes().contains(from)) {
       return Bytes.EMPTY; // it was forgotten meanwhile
-    } else if (note.kind() == VERDICT) {
+    } else if (note.kind() == PING) {
       String name = note.name().utf8();
       set(from, Arrays.stream(Sickness.values()).filter(it -> it.name().equals(name)).findAny());
-    } else if (note.kind() == PING) {
-      peers.send(from, note(ECHO, note.number(), Bytes.EMPTY));
+      peers.send(from, note(ECHO, note.number(), ""));
     } else if (note.kind() == ECHO && !started.add(from)) {
       meters.roundTrip(from.name(), clock.nanos() - note.number());
     }
     return Bytes.EMPTY;
   }
 
-  private void set(NodeId node, Optional<Sickness> cause) {
-    if (!cause.equals(Optional.ofNullable(sick.get(node)))) {
+  private boolean set(NodeId node, Optional<Sickness> cause) {
+    boolean differs = !cause.equals(Optional.ofNullable(sick.get(node)));
+    if (differs) {
       sick.compute(node, (_, _) -> cause.orElse(null));
       changes.accept(new HealthChanged(new TreeMap<>(sick)));
     }
+    return differs;
   }
 
-  private static PeerNote note(int kind, long number, Bytes name) {
-    return new PeerNote(PeerNote.Topic.HEALTH, kind, number, name);
+  private static PeerNote note(int kind, long number, String name) {
+    return new PeerNote(PeerNote.Topic.HEALTH, kind, number, Bytes.utf8(name));
   }
 
   private static Bytes write(Vitals vitals) {
@@ -140,7 +141,6 @@ final class HealthNotes implements Peers.StatefulService {
     out.putSigned(vitals.busyPercent());
     out.putSigned(vitals.open());
     out.putSigned(vitals.openBytes());
-    out.putSigned(vitals.perMebibyte());
     out.putSigned(vitals.longest());
     out.putSigned(vitals.mean());
     out.putSigned(vitals.sinceWrite());
@@ -152,7 +152,6 @@ final class HealthNotes implements Peers.StatefulService {
   /** A later release may add values at the end. */
   private static Vitals read(ByteReader in) {
     return new Vitals(
-        in.takeSigned(),
         in.takeSigned(),
         in.takeSigned(),
         in.takeSigned(),

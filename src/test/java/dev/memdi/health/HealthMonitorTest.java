@@ -101,6 +101,25 @@ class HealthMonitorTest {
   }
 
   @Test
+  void slowFsyncsAreNotExcusedByTheBatchesThatGatherMeanwhile() {
+    for (long fsync : List.of(300L, 2000L)) {
+      forSeeds(
+          3,
+          LIGHT,
+          nodes -> {
+            nodes.all.forEach(node -> node.fsync = 12); // so they write without a break too
+            nodes.first().fsync = fsync;
+            assertThat(nodes.network.runUntil(nodes.first()::isSick)).isLessThan(10_000);
+            nodes.run(25);
+            assertThat(nodes.first().changes)
+                .doesNotContain(Map.of())
+                .last()
+                .isEqualTo(Map.of(nodes.first().peers.self(), SLOW_DISK));
+          });
+    }
+  }
+
+  @Test
   void processThatIsMostlyStoppedIsSickWithOrWithoutLoad() {
     for (long load : List.of(0L, LIGHT)) {
       forSeeds(
@@ -252,6 +271,20 @@ class HealthMonitorTest {
       nodes.run(1);
     }
     assertThat(moves).as("about 100 with a fixed time to recover").isBetween(6, 24);
+  }
+
+  @Test
+  void nodeThatWasForgottenDuringARecoveryLearnsOfIt() {
+    MonitoredNodes nodes = new MonitoredNodes(TestProfile.firstSeed(), 3, LIGHT);
+    Node node = nodes.first();
+    node.hangs = true;
+    nodes.network.runUntil(() -> !nodes.all.getLast().sick().isEmpty());
+    node.peers.viewChanged(new ClusterView(nodes.network.view().nodes().subList(0, 2)));
+    node.hangs = false;
+    nodes.network.runUntil(() -> !node.isSick());
+    node.peers.viewChanged(nodes.network.view());
+    nodes.run(10);
+    assertThat(nodes.all.getLast().sick()).isEmpty();
   }
 
   @Test

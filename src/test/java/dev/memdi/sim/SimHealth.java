@@ -21,6 +21,9 @@ import java.util.TreeMap;
 final class SimHealth {
   private static final Duration ANSWERS_WITHIN = Duration.ofMillis(100);
 
+  /** The disks and loads of {@link SickNodes} stand for ones that many times as large. */
+  private static final long SCALE = 1000;
+
   private final World world;
   private final Runnable changed;
   private final Map<String, Process> processes = new TreeMap<>();
@@ -59,7 +62,7 @@ final class SimHealth {
 
     @Override
     public Runnable forcing(String file, long bytes) {
-      meter.wrote(bytes);
+      meter.wrote(SCALE * bytes);
       if (!file.endsWith(".seg")) {
         return () -> {};
       }
@@ -70,8 +73,9 @@ final class SimHealth {
 
     void tick(long dueAt) {
       Duration next = meter.tick(now(), now() - dueAt, 0);
-      if (judge.tick(now(), meter.vitals(now()))) {
-        ask();
+      Vitals own = meter.vitals(now());
+      if (judge.tick(now(), own)) {
+        ask(own);
       }
       publish();
       long nextAt = now() + next.toNanos();
@@ -79,7 +83,7 @@ final class SimHealth {
     }
 
     /** A paused peer answers when it runs again, and the question waits a moment for it. */
-    private void ask() {
+    private void ask(Vitals own) {
       List<Vitals> answers = new ArrayList<>();
       List<Process> asked =
           processes.values().stream()
@@ -93,7 +97,7 @@ final class SimHealth {
       machine.schedule(
           allRun ? Duration.ofMillis(1) : ANSWERS_WITHIN,
           () -> {
-            judge.answered(now(), List.copyOf(answers));
+            judge.answered(now(), own, List.copyOf(answers));
             publish();
           });
     }

@@ -18,9 +18,11 @@ public final class LogWrites implements Extension {
 
   /** Is called by the threads that write, so it must not block. */
   public interface Observer {
-    Write begin();
+    default Write begin() {
+      return _ -> {};
+    }
 
-    void wrote(long bytes);
+    default void wrote(long bytes) {}
   }
 
   /** A write that has begun. */
@@ -36,8 +38,7 @@ public final class LogWrites implements Extension {
     private @Nullable Write open;
 
     public void begin() {
-      Observer present = observer;
-      open = present == null ? null : present.begin();
+      open = observer.begin();
     }
 
     /** Returns whether a write was open. */
@@ -51,7 +52,7 @@ public final class LogWrites implements Extension {
     }
   }
 
-  private volatile @Nullable Observer observer;
+  private volatile Observer observer = new Observer() {};
 
   public static LogWrites of(ActorSystem system) {
     return ID.get(system);
@@ -67,9 +68,6 @@ public final class LogWrites implements Extension {
 
   /** A log or a snapshot gives that much to the disk. */
   public void wrote(long bytes) {
-    Observer present = observer;
-    if (present != null) {
-      present.wrote(bytes);
-    }
+    observer.wrote(bytes);
   }
 }

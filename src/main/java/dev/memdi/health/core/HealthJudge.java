@@ -38,18 +38,20 @@ public final class HealthJudge {
   /** So does this lead, which a peer may gain sooner, before a hung leader stops all writes. */
   private static final long AHEAD_BYTES = 32 << 20;
 
-  static final long FIRST_RECOVERY = 10 * SECOND;
-  static final long LONGEST_RECOVERY = 640 * SECOND;
+  /** No sound disk needs longer for a byte: that is 4 MB/s. */
+  private static final long SLOWEST_BYTE = 250;
+
+  private static final long FIRST_RECOVERY = 10 * SECOND;
+  private static final long LONGEST_RECOVERY = 640 * SECOND;
 
   /**
-   * @param evidence the values of this node and of its peers, as a clause
+   * @param text the cause, with the values of this node and of its peers, as a clause
    */
-  public record Verdict(Sickness cause, String evidence) {}
+  public record Verdict(Sickness cause, String text) {}
 
-  private final Map<Sickness, String> worse = new EnumMap<>(Sickness.class); // with the evidence
+  private final Map<Sickness, Verdict> worse = new EnumMap<>(Sickness.class);
   private Optional<Verdict> verdict = Optional.empty();
-  private Vitals own = new Vitals(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
-  private Optional<Vitals> asking = Optional.empty(); // the own ones at that time
+  private Vitals own = new Vitals(0, 0, 0, 0, 0, 0, 0, 0, 0);
   private long tickedAt;
   private long askedAt;
   private long slowFor;
@@ -73,7 +75,7 @@ public final class HealthJudge {
     return own.open() >= STALL.toNanos();
   }
 
-  /** Returns whether to ask the peers now. Each question must end with {@link #answered}. */
+  /** Returns whether to ask the peers now, for {@link #answered}. */
   public boolean tick(long now, Vitals vitals) {
     long passed = Math.min(now - tickedAt, SECOND); // one long pause proves nothing
     tickedAt = now;
@@ -87,11 +89,9 @@ public final class HealthJudge {
 
     boolean isUrgent = suspects(HUNG_DISK) && !isStalled() && verdict.isEmpty();
     boolean asks =
-        asking.isEmpty()
-            && now - askedAt >= (isUrgent ? LATER : SECOND)
+        now - askedAt >= (isUrgent ? LATER : SECOND)
             && (suspects(HUNG_DISK) || suspects(SLOW_DISK) || suspects(STARVED));
     if (asks) {
-      asking = Optional.of(own);
       askedAt = now;
     }
     return asks;
@@ -106,11 +106,10 @@ public final class HealthJudge {
   }
 
   /**
+   * @param mine the values of the tick that asked
    * @param peers the answers of those that are not sick themselves; perhaps none
    */
-  public void answered(long now, List<Vitals> peers) {
-    Vitals mine = asking.orElseThrow();
-    asking = Optional.empty();
+  public void answered(long now, Vitals mine, List<Vitals> peers) {
     worse.clear();
     if (own.open() >= mine.open()) { // else that write has ended meanwhile
       compare(
@@ -123,7 +122,7 @@ public final class HealthJudge {
     compare(
         SLOW_DISK,
         peers.stream().filter(peer -> peer.longest() > 0).toList(),
-        peer -> peer.mean() > 0 && RATIO * moreBytes(mine, peer) * peer.mean() <= mine.mean(),
+        peer -> peer.mean() > 0 && writesFaster(peer, mine),
         "a write takes " + mine.mean() / MILLI + " ms, theirs %d ms",
         peer -> peer.mean() / MILLI);
     compare(
@@ -135,16 +134,18 @@ public final class HealthJudge {
     decide(now);
   }
 
-  /** Nodes make large writes, such as of a new segment, at different times. */
   private boolean copes(Vitals peer, Vitals mine) {
-    long forThatSize = isStalled() ? 0 : peer.perMebibyte() * (mine.openBytes() >> 20);
-    double larger = isStalled() ? 1 : timesLarger(mine.openBytes(), peer);
-    return Math.max(RATIO * larger * peer.longest(), 2.0 * forThatSize) <= mine.open();
+    return tolerated(peer, peer.longest(), isStalled() ? 0 : mine.openBytes()) <= mine.open();
   }
 
-  /** A disk for which no commit waits gets larger batches than the others, which take longer. */
-  private static double timesLarger(long bytes, Vitals peer) {
-    return peer.largest() == 0 ? 1 : Math.max(1, (double) bytes / peer.largest());
+  /**
+   * How long a write of that size may take here, if one takes the peer that long. A new segment
+   * takes longer, and so do the larger batches of a disk for which no commit waits. But slow fsyncs
+   * make batches larger too, so a size excuses only what a sound disk could need for it.
+   */
+  private static double tolerated(Vitals peer, long time, long bytes) {
+    double larger = peer.largest() == 0 ? 1 : Math.max(1, (double) bytes / peer.largest());
+    return Math.min(RATIO * time * larger, (double) (RATIO * time + bytes * SLOWEST_BYTE));
   }
 
   /** Whether the peer's disk has worked during this node's open write. An idle one can't tell. */
@@ -154,8 +155,9 @@ public final class HealthJudge {
   }
 
   /** A node that writes more, such as a snapshot, may take longer by that factor. */
-  private static double moreBytes(Vitals mine, Vitals peer) {
-    return Math.max(timesLarger(mine.largest(), peer), (mine.bytes() + 1.0) / (peer.bytes() + 1.0));
+  private static boolean writesFaster(Vitals peer, Vitals mine) {
+    return tolerated(peer, peer.mean(), mine.largest()) <= mine.mean()
+        && RATIO * peer.mean() * (mine.bytes() + 1.0) / (peer.bytes() + 1.0) <= mine.mean();
   }
 
   private void compare(
@@ -166,13 +168,13 @@ public final class HealthJudge {
       ToLongFunction<Vitals> value) {
     long[] better = witnesses.stream().filter(isMuchBetter).mapToLong(value).sorted().toArray();
     if (suspects(cause) && 2 * better.length > witnesses.size()) {
-      worse.put(cause, evidence.formatted(better[better.length - 1]));
+      String values = evidence.formatted(better[better.length - 1]);
+      worse.put(cause, new Verdict(cause, "%s (%s)".formatted(cause.text(), values)));
     }
   }
 
   private void decide(long now) {
-    Optional<Verdict> found =
-        diagnosis().map(cause -> new Verdict(cause, worse.getOrDefault(cause, "")));
+    Optional<Verdict> found = diagnosis();
     if (verdict.isEmpty() && found.isPresent()) {
       boolean hasReturned = now - changedAt < 2 * LONGEST_RECOVERY;
       recovery = hasReturned ? Math.min(2 * recovery, LONGEST_RECOVERY) : FIRST_RECOVERY;
@@ -188,13 +190,14 @@ public final class HealthJudge {
   }
 
   /** A slow disk has long writes too, so only a stall turns another sickness into a hung disk. */
-  private Optional<Sickness> diagnosis() {
-    if (worse.containsKey(HUNG_DISK) && (verdict.isEmpty() || isStalled())) {
-      return Optional.of(HUNG_DISK);
-    } else if (worse.containsKey(STARVED) && starvedFor == STARVED_FOR) {
-      return Optional.of(STARVED);
-    }
-    return Optional.of(SLOW_DISK).filter(cause -> worse.containsKey(cause) && slowFor == SLOW_FOR);
+  private Optional<Verdict> diagnosis() {
+    return worse(HUNG_DISK, verdict.isEmpty() || isStalled())
+        .or(() -> worse(STARVED, starvedFor == STARVED_FOR))
+        .or(() -> worse(SLOW_DISK, slowFor == SLOW_FOR));
+  }
+
+  private Optional<Verdict> worse(Sickness cause, boolean counts) {
+    return Optional.ofNullable(counts ? worse.get(cause) : null);
   }
 
   private void change(Optional<Verdict> next, long now) {

@@ -8,7 +8,6 @@ package dev.memdi.health.core;
  * @param busyPercent the share of the remaining time in which it waited for writes
  * @param open the age of its oldest unfinished write, without the pauses of its process
  * @param openBytes what it has given to the disk since its latest finished write
- * @param perMebibyte the time for a MiB in its latest large write, however long ago; 0 if unknown
  * @param longest its longest write, finished or not, with these pauses
  * @param mean the time of a finished write; 0 if there was none
  * @param sinceWrite how long ago its latest finished write began
@@ -20,7 +19,6 @@ public record Vitals(
     long busyPercent,
     long open,
     long openBytes,
-    long perMebibyte,
     long longest,
     long mean,
     long sinceWrite,

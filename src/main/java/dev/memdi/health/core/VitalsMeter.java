@@ -17,9 +17,6 @@ public final class VitalsMeter {
   /** Timers are late by less without any cause. */
   private static final long MIN_LATE = Duration.ofMillis(30).toNanos();
 
-  /** The time of such a write depends on the disk's bandwidth. */
-  private static final long LARGE_BYTES = 4 << 20;
-
   /** The first writes of a process also load classes, so only their stall counts. */
   private static final int COLD_WRITES = 4;
 
@@ -55,7 +52,6 @@ public final class VitalsMeter {
   private long latestWrite;
   private long open;
   private long openBytes;
-  private long perMebibyte;
   private long finished;
 
   public VitalsMeter(long now) {
@@ -73,9 +69,6 @@ public final class VitalsMeter {
     current.writes++;
     current.longest = Math.max(current.longest, now - begunAt);
     latestWrite = Math.max(latestWrite, begunAt);
-    if (openBytes >= LARGE_BYTES) {
-      perMebibyte = (now - begunAt) / (openBytes >> 20);
-    }
     current.largest = Math.max(current.largest, openBytes);
     openBytes = 0;
     finished++;
@@ -129,7 +122,6 @@ public final class VitalsMeter {
         100 * window.busy / Math.max(WINDOW / 2, window.length - window.paused),
         isCold ? 0 : Math.min(open, age(now)),
         openBytes,
-        perMebibyte,
         Math.max(Math.max(window.longest, current.longest), age(now)),
         window.writes == 0 ? 0 : Math.max(1, window.busy / window.writes),
         now - latestWrite,
