@@ -424,7 +424,6 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
       getContext().getSelf().tell(new Flush());
     }
     assignment.report();
-    parts.listener().bypassed(coordinator.isBypassed());
     parts.listener().stepped(replica.state());
     return this;
   }

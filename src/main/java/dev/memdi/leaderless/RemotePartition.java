@@ -130,7 +130,7 @@ public final class RemotePartition {
 
   /**
    * Prefers the complete replica that coordinates conditional writes, which saves a hop. The choice
-   * lasts while the replicas stay the same, so watches get no gaps.
+   * lasts while the replicas stay the same and that one is sound, so watches get no gaps.
    */
   private void choose() {
     statuses.keySet().retainAll(nodes.others());
@@ -140,11 +140,9 @@ public final class RemotePartition {
             .filter(each -> each.getValue().complete())
             .map(Map.Entry::getKey)
             .toList();
-    List<String> candidates =
-        new ArrayList<>(
-            nodes.preferSound(complete.isEmpty() ? List.copyOf(statuses.keySet()) : complete));
+    List<String> candidates = new ArrayList<>(complete.isEmpty() ? statuses.keySet() : complete);
     Collections.rotate(candidates, -parts.plan().partition());
-    requests.sendTo(nodes.best(candidates));
+    requests.sendTo(nodes.best(nodes.preferSound(candidates)));
     isSettled = asked.isEmpty() && complete.size() == nodes.others().size();
     if (!statuses.isEmpty()) {
       started();

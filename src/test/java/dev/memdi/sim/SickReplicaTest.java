@@ -9,6 +9,7 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Sickness;
@@ -27,6 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests of a leaderless keyspace go around a sick replica. One more node holds no data. */
 class SickReplicaTest {
@@ -111,42 +114,78 @@ class SickReplicaTest {
     }
   }
 
-  @Test
-  void nodeWhoseDiskIsFarBehindServesThroughAnotherAndCatchesUp() {
-    MemoryAccount account = MemoryAccount.of(sick.system());
-    var others = account.reserve(Use.REPLICATION);
-    others.set(account.rules().total());
-    sick.disks().troubles().hang(true);
-    claim(Map.of(sick.name(), Sickness.HUNG_DISK));
+  /** The write has reached only one other node, so a detour could end at the wrong one. */
+  @ParameterizedTest
+  @Tag("long")
+  @ValueSource(strings = {"n1", "n2"})
+  void clientReadsItsOwnWriteAfterItsNodeHasFallenSick(String behind) {
     Key key = KEYS.getFirst();
+    var _ = world.network().cutOneWay(sick, world.node(behind));
+    ask(sick, Operation.Set.of(key, Bytes.utf8("mine")), Ack.QUORUM, Consistency.ONE);
 
-    for (int length = 30_000; length < 30_020; length++) {
-      Bytes value = Bytes.wrap(new byte[length]);
-      ask(sick, Operation.Set.of(key, value), Ack.QUORUM, Consistency.ONE);
-      assertThat(lengthAt(sick, key)).as("its own write").isEqualTo(length);
-    }
-    assertThat(account.child(Use.REPLICATION).used() - others.bytes()).isLessThan(200_000);
+    congest();
+    world.network().heal();
 
-    sick.disks().troubles().hang(false);
-    others.close();
-    claim(Map.of());
-    assertThat(lengthAt(sick, key)).as("before it has caught up").isEqualTo(30_019);
-    world.run(Duration.ofSeconds(10));
-    var _ = world.network().split(List.of(sick));
-    assertThat(lengthAt(sick, key)).as("from its own replica").isEqualTo(30_019);
+    assertThat(isFound(sick, key)).isTrue();
   }
 
-  private int lengthAt(SimNode node, Key key) {
-    Result found = ask(node, new Operation.Get(key), Ack.ONE, Consistency.ONE);
-    return ((Result.Found) found).value().length();
+  @Test
+  @Tag("long")
+  void nodeWithoutDataStaysWithItsSoundReplicas() {
+    var _ = world.network().cut(sound, world.node("n2"));
+    var _ = world.network().cut(sound, sick);
+    var _ = world.network().cut(world.node("n2"), sick);
+    KEYS.forEach(key -> ask(edge, Operation.Set.of(key, Bytes.EMPTY), Ack.ONE, Consistency.ONE));
+    List<Key> atSoundOnes = KEYS.stream().filter(key -> !isFound(sick, key)).toList();
+
+    claim(Map.of(sick.name(), Sickness.SLOW_DISK));
+
+    assertThat(atSoundOnes).isNotEmpty().allMatch(key -> isFound(edge, key));
   }
 
-  private Result ask(SimNode node, Operation operation, Ack ack, Consistency read) {
+  /** The Java client then repeats the write at another node. */
+  @Test
+  void nodeWhoseDiskIsFarBehindRefusesAWriteBeforeItsTimeout() {
+    Key key = KEYS.getFirst();
+    congest();
+
+    var answer = submit(sick, Operation.Set.of(key, Bytes.EMPTY), Ack.QUORUM, Consistency.ONE);
+
+    assertThat(world.runUntil(answer::isDone, Duration.ofSeconds(2))).isFalse();
+    assertThat(world.runUntil(answer::isDone, Duration.ofSeconds(2))).isTrue();
+    assertThat(answer.resultNow())
+        .isInstanceOfSatisfying(
+            Outcome.Refused.class,
+            it -> assertThat(it.refusal()).isInstanceOf(Refusal.Unavailable.class));
+  }
+
+  /** Makes the sick node's disk hang, and fills the queue of the first key's partition. */
+  private void congest() {
+    MemoryAccount account = MemoryAccount.of(sick.system());
+    account.reserve(Use.REPLICATION).set(account.rules().total());
+    sick.disks().troubles().hang(true);
+    world.nodes().forEach(node -> cluster.claimSick(node, Map.of("n3", Sickness.HUNG_DISK)));
+    Operation large = Operation.Set.of(Key.utf8("{k0}large"), Bytes.wrap(new byte[100_000]));
+    var _ = submit(sick, large, Ack.QUORUM, Consistency.ONE);
+    world.run(Duration.ofMillis(1));
+  }
+
+  private boolean isFound(SimNode node, Key key) {
+    return ask(node, new Operation.Get(key), Ack.ONE, Consistency.ONE) instanceof Result.Found;
+  }
+
+  private CompletableFuture<Outcome> submit(
+      SimNode node, Operation operation, Ack ack, Consistency read) {
     CompletableFuture<Outcome> answer = new CompletableFuture<>();
     Request request = new Request(operation, ack, read, Duration.ofSeconds(5));
     Cluster.Life life = cluster.life(node).orElseThrow();
     node.schedule(
         Duration.ZERO, () -> life.routers().home("carts").submit(request, answer::complete));
+    return answer;
+  }
+
+  private Result ask(SimNode node, Operation operation, Ack ack, Consistency read) {
+    CompletableFuture<Outcome> answer = submit(node, operation, ack, read);
     assertThat(world.runUntil(answer::isDone, AT_ONCE)).as("%s at %s", operation, node).isTrue();
     assertThat(answer.resultNow()).isInstanceOf(Outcome.Done.class);
     return ((Outcome.Done) answer.resultNow()).result();

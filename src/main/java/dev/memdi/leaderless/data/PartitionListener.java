@@ -23,9 +23,6 @@ public interface PartitionListener {
   /** Reports the replica's present read quorum. Called after each step. */
   default void quorumChanged(ReadQuorum quorum) {}
 
-  /** Reports after each step whether another node serves this one's clients. */
-  default void bypassed(boolean isBypassed) {}
-
   /** A write of this node is hidden by one that was made at the same time. */
   default void replaced(Key key, Revision revision, long writer, long count) {}
 

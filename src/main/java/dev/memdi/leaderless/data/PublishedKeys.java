@@ -20,7 +20,6 @@ public final class PublishedKeys {
 
   private volatile @Nullable Replica replica;
   private volatile boolean wanted;
-  private volatile boolean isBypassed;
   private volatile ReadQuorum quorum = ReadQuorum.NONE;
 
   /** Updates the read quorum. The table is published only while the replica is complete. */
@@ -31,13 +30,6 @@ public final class PublishedKeys {
     quorum = now;
     Replica last = replica;
     replica = last == null || !now.complete() ? null : new Replica(last.table(), now);
-  }
-
-  /** While another node serves this one's clients, the table may lack their own writes. */
-  public void bypassed(boolean now) {
-    if (isBypassed != now) {
-      isBypassed = now;
-    }
   }
 
   /** Publishes or withdraws the view, before any client learns of the change. */
@@ -63,7 +55,7 @@ public final class PublishedKeys {
 
   /** The present view; null if the read must go to the partition's actor. */
   public @Nullable Replica current() {
-    if (!quorum.complete() || isBypassed) {
+    if (!quorum.complete()) {
       return null;
     }
     if (!wanted) {

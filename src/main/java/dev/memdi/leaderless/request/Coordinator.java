@@ -47,6 +47,9 @@ public final class Coordinator {
 
   private static final Refusal CONGESTED = new Refusal.Busy("the queue for this node's disk");
 
+  private static final Refusal SICK =
+      new Refusal.Unavailable("this node is sick, and its disk is far behind: use another node");
+
   /** Large conditional writes take turns. Most must wait at their edges, where none times out. */
   private static final int CONDITIONAL_WEIGHT = 4;
 
@@ -62,7 +65,6 @@ public final class Coordinator {
   private final ForwardedRequests forwarded;
   private final List<CoordinatedRequest> queued =
       new ArrayList<>(); // for a complete replica, or a flush
-  private Optional<String> detour = Optional.empty();
   private long queuedBytes;
   private boolean ended;
   private boolean holdsBack; // some queued writes wait for a flush
@@ -193,7 +195,7 @@ public final class Coordinator {
 
   /** Executes a read of one replica on this node, or refuses it. */
   public void readHere(Request request, Consumer<Outcome> whenDone) {
-    if (others.isComplete() && findDetour().isEmpty()) {
+    if (others.isComplete()) {
       submit(request, whenDone, false);
     } else {
       whenDone.accept(new Outcome.Refused(Refusal.Unavailable.NO_REPLICA));
@@ -238,9 +240,6 @@ public final class Coordinator {
     if (!others.isComplete()) {
       return nodes.best(nodes.preferSound(others.complete()));
     }
-    if (findDetour().isPresent()) {
-      return detour;
-    }
     if (!pending.kind().isSequenced()) {
       return Optional.empty();
     }
@@ -248,34 +247,11 @@ public final class Coordinator {
     List<String> complete = new ArrayList<>(others.complete());
     complete.add(replica.name());
     complete.sort(Comparator.naturalOrder());
-    complete = nodes.preferSound(complete);
     // the account of one node can make large writes take turns, for the sake of all nodes
     boolean isLarge = !pending.isRead() && fetchedBytes(pending) > ConditionalWrites.ROUND_BYTES;
-    return Optional.of(complete.get(isLarge ? 0 : replica.plan().partition() % complete.size()))
+    Collections.rotate(complete, isLarge ? 0 : -replica.plan().partition());
+    return Optional.of(nodes.preferSound(complete).getFirst())
         .filter(node -> !node.equals(replica.name()));
-  }
-
-  /**
-   * While its sick disk is far behind, this replica takes no writes, and one sound node serves its
-   * clients. They must see their own writes, so that also gets reads, until this has caught up.
-   */
-  private Optional<String> findDetour() {
-    boolean isStuck = replica.isCongested() && nodes.isSick(replica.name());
-    if (isStuck
-        || (detour.isPresent() && !(forwarded.isEmpty() && others.hasAllOf(detour.get())))) {
-      List<String> sound = new ArrayList<>(others.complete());
-      sound.removeIf(nodes::isSick);
-      Collections.rotate(sound, replica.plan().partition());
-      detour = detour.filter(sound::contains).or(() -> nodes.best(sound));
-    } else {
-      detour = Optional.empty();
-    }
-    return detour;
-  }
-
-  /** Whether another node serves this one's clients, so that its replica may lack their writes. */
-  public boolean isBypassed() {
-    return detour.isPresent();
   }
 
   /** An incomplete replica takes only blind writes. An unassigned one keeps them as hints. */
@@ -462,9 +438,22 @@ public final class Coordinator {
     for (CoordinatedRequest pending : again) {
       if (now - pending.deadline() >= 0) {
         pending.refuse(isHeldBack(pending) ? CONGESTED : INCOMPLETE);
+      } else if (belongsElsewhere(pending, now)) {
+        pending.refuse(SICK);
       } else {
         route(pending);
       }
     }
+  }
+
+  /**
+   * The Java client repeats such a write at another node. Sent there at once, it could overtake the
+   * client's earlier writes, so it first waits for half of its time.
+   */
+  private boolean belongsElsewhere(CoordinatedRequest pending, long now) {
+    return isHeldBack(pending)
+        && nodes.isSick(replica.name())
+        && pending.deadline() - now <= pending.request().timeout().toNanos() / 2
+        && !others.complete().stream().allMatch(nodes::isSick);
   }
 }

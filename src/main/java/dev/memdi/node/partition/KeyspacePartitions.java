@@ -322,11 +322,6 @@ public final class KeyspacePartitions {
       }
 
       @Override
-      public void bypassed(boolean isBypassed) {
-        published.bypassed(isBypassed);
-      }
-
-      @Override
       public void assigned(List<String> nodes) {
         boolean here = nodes.contains(parts.self().id().name());
         part.assigned(nodes);

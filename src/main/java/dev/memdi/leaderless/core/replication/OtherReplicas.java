@@ -357,12 +357,6 @@ public final class OtherReplicas {
         && !stored.mayComeFrom(other, state.versionVector());
   }
 
-  /** Whether this replica has every write that another one has reported. */
-  public boolean hasAllOf(String node) {
-    ReplicaStatus other = others.get(node);
-    return other != null && state.versionVector().containsAll(other.versionVector());
-  }
-
   /** Whether every replica that can be reached has the same writes as this one. */
   public boolean areInSync() {
     return nodes.stream().filter(reachable::contains).allMatch(this::isInSync);
