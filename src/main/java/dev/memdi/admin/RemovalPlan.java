@@ -142,16 +142,18 @@ final class RemovalPlan {
       return Optional.of(
           "shard %d would have no voter left without %s".formatted(leader.shard(), node.name()));
     }
+    boolean isUp = view.reaches(node); // else a sick voter is needed with or without it
     long answering =
         others.stream()
             .filter(name -> view.named(name).map(ClusterView.Node::reachable).orElse(false))
-            .filter(name -> !view.isSick(name))
+            .filter(name -> !(isUp && view.isSick(name)))
             .count();
     return answering > others.size() / 2
         ? Optional.empty()
         : Optional.of(
-            "shard %d needs %s: too few of its other voters answer"
-                .formatted(leader.shard(), node.name()));
+            "shard %d needs %s: too few of its other voters answer%s"
+                .formatted(
+                    leader.shard(), node.name(), view.sick().isEmpty() ? "" : " and are not sick"));
   }
 
   /**

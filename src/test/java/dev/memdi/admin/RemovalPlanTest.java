@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.Sickness;
 import dev.memdi.api.Status;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +51,16 @@ class RemovalPlanTest {
     assertThat(objection(view("a", "b", "c"))).isEmpty();
     assertThat(objection(view("a", "c")))
         .contains("shard 0 needs c: too few of its other voters answer");
+  }
+
+  @Test
+  void sickVoterCountsOnlyIfTheRemovedNodeIsDown() {
+    Map<String, Sickness> sick = Map.of("b", Sickness.SLOW_DISK);
+
+    assertThat(objection(view("a", "b", "c").withSick(sick)))
+        .contains("shard 0 needs c: too few of its other voters answer and are not sick");
+    assertThat(objection(view("a", "b").withSick(sick))).isEmpty();
+    assertThat(objection(view("a", "b", "c").withSick(Map.of("c", Sickness.HUNG_DISK)))).isEmpty();
   }
 
   @Test

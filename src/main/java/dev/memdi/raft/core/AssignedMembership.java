@@ -110,7 +110,7 @@ record AssignedMembership(
   private Stream<Member> surplus() {
     return members(true)
         .filter(voter -> !isAssigned(voter))
-        .filter(voter -> MembershipPlan.canContinueWithout(voter.id(), core, leader, now));
+        .filter(voter -> MembershipPlan.canContinueWithout(voter.id(), core, leader, now, view));
   }
 
   private boolean isComplete() {

@@ -63,7 +63,7 @@ public final class MembershipPlan {
     for (Member member : configuration.members()) {
       if (isUnwanted(view, unwanted, member.id())) {
         boolean last = configuration.voterCount() == 1 && member.voter();
-        if (last || !canContinueWithout(member.id(), core, leader, now)) {
+        if (last || !canContinueWithout(member.id(), core, leader, now, view)) {
           continue;
         }
         return member.id().equals(core.self())
@@ -131,7 +131,7 @@ public final class MembershipPlan {
     for (Member member : core.log().configuration().members()) {
       if (isGone(view, member)
           && isSilent(core, leader, member.id(), now)
-          && canContinueWithout(member.id(), core, leader, now)) {
+          && canContinueWithout(member.id(), core, leader, now, view)) {
         return change(new MembershipChange.Remove(member.id(), false));
       }
     }
@@ -167,9 +167,13 @@ public final class MembershipPlan {
             && unwanted.stream().anyMatch(id -> id.name().equals(member.name())));
   }
 
-  static boolean canContinueWithout(NodeId id, RaftCore core, Role.Leader leader, long now) {
+  /** A hung voter answers too. It counts only if the shard has to do without {@code id} anyway. */
+  static boolean canContinueWithout(
+      NodeId id, RaftCore core, Role.Leader leader, long now, ClusterView view) {
     Configuration rest = core.log().configuration().with(new MembershipChange.Remove(id, false));
-    return Membership.canContinue(rest, core.self(), leader, core.parameters(), now);
+    return isSilent(core, leader, id, now)
+        ? Membership.canContinue(rest, core.self(), leader, core.parameters(), now)
+        : hasSoundMajority(rest, core, leader, now, view);
   }
 
   /**
@@ -205,20 +209,16 @@ public final class MembershipPlan {
     return view.reaches(id) && core.rules().mayTakeOver(view.isSick(id.name()));
   }
 
-  /**
-   * Whether a successor would be elected without a sick voter. If not, a transfer could leave the
-   * shard without a leader, and so without its reads.
-   */
-  public static boolean hasSoundMajority(RaftCore core, long now, ClusterView view) {
-    return core.role() instanceof Role.Leader leader
-        && core.configuration()
-            .majority(id -> {
-              Progress progress = leader.peers().get(id);
-              return progress == null
-                  ? !view.isSick(id.name())
-                  : answers(core, progress, now)
-                      && (!view.isSick(id.name()) || hasOutrun(core, leader, progress));
-            });
+  /** Whether these members could elect a leader and commit without a sick voter. */
+  public static boolean hasSoundMajority(
+      Configuration members, RaftCore core, Role.Leader leader, long now, ClusterView view) {
+    return members.majority(id -> {
+      Progress progress = leader.peers().get(id);
+      return progress == null
+          ? !view.isSick(id.name())
+          : answers(core, progress, now)
+              && (!view.isSick(id.name()) || hasOutrun(core, leader, progress));
+    });
   }
 
   /** A verdict outlasts its cause. A voter's disk works if it has all that the leader's lacks. */

@@ -253,12 +253,12 @@ public final class MaintenancePlan {
 
   /**
    * Hands over at once, whatever an operator chose. Only a repeated attempt waits, since each one
-   * pauses the writes.
+   * pauses the writes. Without a sound majority it stays, or the shard would lose its reads too.
    */
   private Optional<Input> leaveSickNode(RaftCore core, long now) {
     ClusterView cluster = replicas(core).view();
     if (!(core.role() instanceof Role.Leader leader)
-        || !MembershipPlan.hasSoundMajority(core, now, cluster)) {
+        || !MembershipPlan.hasSoundMajority(core.configuration(), core, leader, now, cluster)) {
       return Optional.empty();
     }
     Optional<NodeId> target =

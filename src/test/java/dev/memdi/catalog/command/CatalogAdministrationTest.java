@@ -12,6 +12,7 @@ import dev.memdi.admin.StandInAdministration;
 import dev.memdi.admin.StoredData;
 import dev.memdi.api.Ack;
 import dev.memdi.api.CatalogState;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
@@ -21,6 +22,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
+import dev.memdi.api.Sickness;
 import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.catalog.CatalogWriter;
@@ -34,7 +36,7 @@ import dev.memdi.config.Settings;
 import dev.memdi.config.UserFeed;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.ClusterLimits;
-import dev.memdi.routing.Primary;
+import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Routers;
 import dev.memdi.testing.Await;
 import java.time.Duration;
@@ -54,6 +56,7 @@ import org.junit.jupiter.api.Test;
 class CatalogAdministrationTest {
   private final TestInbox<Generations.Command> generations = TestInbox.create();
   private final OneShardRouter router = new OneShardRouter();
+  private final LeaderDirectory leaders = new LeaderDirectory();
   private final LiveSettings live = LiveSettings.of(ConfigFactory.empty());
 
   @BeforeEach
@@ -80,7 +83,7 @@ class CatalogAdministrationTest {
             live,
             Settings.from(ConfigFactory.empty()).cluster(),
             new EngineSupport() {},
-            new Primary(),
+            leaders.primary(),
             (_, _, _) -> new CompletableFuture<>(),
             new MachineClock()));
   }
@@ -128,6 +131,19 @@ class CatalogAdministrationTest {
     assertThat(starting.execute(new AdminCommand.ChangePrimary("b"))).isCompletedWithValue(refusal);
     assertThat(starting.execute(new AdminCommand.UnpauseClients())).isCompletedWithValue(refusal);
     assertThat(starting.planResharding("default", 2)).isCompletedWithValue(refusal);
+  }
+
+  @Test
+  void refusalOfAPrimaryNamesItsSickness() {
+    leaders.viewChanged(ClusterView.EMPTY.withSick(Map.of("b", Sickness.HUNG_DISK)));
+    CatalogEntry b = NodeEntries.joined(CatalogEntry.EMPTY, new NodeId("b", 1), 1);
+    var stored = new ClusterCatalog.Stored(b, new Revision(1));
+    ClusterCatalog catalog = CatalogClients.ahead(Map.of(ClusterCatalog.keyOfNode("b"), stored));
+
+    assertThat(administration(catalog).execute(new AdminCommand.ChangePrimary("b")))
+        .isCompletedWithValue(
+            new Administration.Verdict.Impossible(
+                "b has not become the primary: its disk hangs. See memdi status"));
   }
 
   /** Answers for the nodes: none of them lacks a change. */

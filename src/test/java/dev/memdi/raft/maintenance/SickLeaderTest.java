@@ -19,6 +19,7 @@ import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.Member;
+import dev.memdi.raft.core.log.MembershipChange;
 import dev.memdi.raft.core.log.Peer;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Node a is the primary, and leads a shard of three voters. */
 class SickLeaderTest {
@@ -39,6 +42,8 @@ class SickLeaderTest {
 
   private final MaintenancePlan plan =
       new MaintenancePlan(() -> SETTINGS, Durability.SYNC, 0, A, _ -> false);
+  private final TreeSet<NodeId> unwanted = new TreeSet<>();
+  private Seats seats = Seats.ANYWHERE;
   private List<NodeId> answering = List.of(B, C);
   private long now;
   private RaftCore core =
@@ -64,7 +69,7 @@ class SickLeaderTest {
     Stream.of(nodes).forEach(node -> sick.put(node.name(), Sickness.HUNG_DISK));
     ClusterView view =
         new ClusterView(ALL.stream().map(id -> ViewNodes.of(id, id.name(), true, false)).toList());
-    plan.viewChanged(view.withSick(sick), new TreeSet<>(), Seats.ANYWHERE, now);
+    plan.viewChanged(view.withSick(sick), new TreeSet<>(unwanted), seats, now);
   }
 
   private void step(Input input) {
@@ -162,6 +167,39 @@ class SickLeaderTest {
     assertThat(plan.holdsBack(core, ledAt, ledAt + 2 * SECOND)).isTrue();
     assertThat(plan.holdsBack(core, ledAt, ledAt + 3 * SECOND)).isFalse();
     assertThat(plan.holdsBack(core, ledAt + 4 * SECOND, ledAt + 5 * SECOND)).as("again").isTrue();
+  }
+
+  private Optional<Input> nextChange() {
+    var _ = plan.change(core, now); // a removal waits for later answers
+    pass(1);
+    return plan.change(core, now);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void soundVoterIsNotRemovedWhileTheOthersNeedASickOne(boolean isDrained) {
+    if (isDrained) {
+      seats = new Seats(new TreeSet<>(List.of("a", "b")));
+    } else {
+      unwanted.add(C);
+    }
+    step(new Input.Persisted(core.log().lastIndex(), 1, 1));
+    areSick(B);
+    assertThat(nextChange()).isEmpty();
+
+    areSick(C);
+    assertThat(nextChange()).contains(new Input.Change(new MembershipChange.Remove(C, true)));
+  }
+
+  @Test
+  void silentVoterIsRemovedAlthoughAnotherIsSick() {
+    unwanted.add(C);
+    answering = List.of(B);
+    step(new Input.Persisted(core.log().lastIndex(), 1, 1));
+    pass(60);
+    areSick(B);
+
+    assertThat(nextChange()).contains(new Input.Change(new MembershipChange.Remove(C, true)));
   }
 
   @Test
