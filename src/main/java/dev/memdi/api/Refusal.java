@@ -119,7 +119,7 @@ public sealed interface Refusal {
     /** The memory for data is full: nothing can be added until something is deleted. */
     public static final Busy FULL = RefusalKind.FULL.busy();
 
-    /** The disk of a replica in a storage engine has only its reserve left, like {@link #FULL}. */
+    /** The disk of an engine or of a needed log has only its reserve left, like {@link #FULL}. */
     public static final Busy DISK_FULL = RefusalKind.DISK_FULL.busy();
 
     /** The keyspace holds all that it may, like {@link #FULL}. */

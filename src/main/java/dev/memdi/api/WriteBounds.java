@@ -23,7 +23,7 @@ public record WriteBounds(long value, long operation, long memory, Room room, bo
     FULL,
     /** The quota of the keyspace is used up. */
     OVER_QUOTA,
-    /** The disk of a replica in a storage engine has only its reserve left. */
+    /** The disk of an engine, or of a log that the majority needs, has only its reserve left. */
     DISK_FULL;
 
     /** Why no write may add data; call it only if there is no capacity. */

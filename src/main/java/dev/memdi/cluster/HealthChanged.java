@@ -20,7 +20,7 @@ public record HealthChanged(Map<NodeId, Sickness> sick) implements Members.Comma
    */
   ClusterView addTo(ClusterView view) {
     Map<String, Sickness> byName = new TreeMap<>();
-    if (view.nodes().stream().allMatch(node -> Feature.NODE_HEALTH.isIn(node.level()))) {
+    if (Feature.NODE_HEALTH.isIn(view)) {
       sick.forEach((id, cause) ->
           view.named(id.name())
               .filter(node -> node.id().equals(id))

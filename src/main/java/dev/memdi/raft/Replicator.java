@@ -376,7 +376,6 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
 
   private void viewChanged(ShardReplica.ViewChanged changed) {
     batcher.viewChanged(changed.view());
-    writeAdmission.viewChanged(changed.view());
     driver.turns().viewChanged(changed.view());
     driver.retention().viewChanged(changed.view());
     maintenance.viewChanged(changed);

@@ -124,6 +124,10 @@ final class RequestBatcher {
     }
   }
 
+  ClusterView view() {
+    return view;
+  }
+
   boolean hasQueuedWrites() {
     return !writes.isEmpty();
   }

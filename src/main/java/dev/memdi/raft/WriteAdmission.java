@@ -2,9 +2,8 @@ package dev.memdi.raft;
 
 import dev.memdi.api.Answers;
 import dev.memdi.api.Burst;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspaces;
-import dev.memdi.api.WriteBounds;
+import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.BurstEncoder;
@@ -71,7 +70,6 @@ final class WriteAdmission {
   private long largeMovedAt; // when large entries were last in transit, or absent
   private long lastCopy; // no earlier than the index of the last copy, or QUEUED
   private boolean readmitting;
-  private boolean mayOmit; // all nodes can read such a log
   private boolean isRecovering; // until the first write: the node may be fuller than it has counted
   private boolean evicted; // whether the policy did so at the last heartbeat
 
@@ -100,10 +98,8 @@ final class WriteAdmission {
             environment.use(),
             () -> store.tell(new Store.ReviewEviction()));
     table.evictOn(eviction);
-    environment
-        .memory()
-        .share(shard)
-        .logged(shard < Keyspaces.SYSTEM_SHARD && environment.log().isPresent());
+    boolean isLogged = shard < Keyspaces.SYSTEM_SHARD && environment.log().isPresent();
+    environment.memory().share(shard).logged(isLogged);
     environment.listener().counting(shard, requests);
     environment.listener().limitedBy(shard, environment.use());
   }
@@ -258,8 +254,7 @@ final class WriteAdmission {
   /** Eviction frees no disk soon enough, and no memory for a copy, so these are still refused. */
   private Replicator.Write marked(Replicator.Write write, Admission admission, long awaited) {
     return admission == Admission.CHECK_ROOM
-            || (shard < Keyspaces.SYSTEM_SHARD
-                && environment.memory().room(shard) != WriteBounds.Room.FREE)
+            || (shard < Keyspaces.SYSTEM_SHARD && environment.memory().room(shard) != Room.FREE)
         ? markIfNearlyFull(markIfFull(write, awaited))
         : markIfNearlyFull(write);
   }
@@ -346,23 +341,14 @@ final class WriteAdmission {
    * since the next write would have to wait for the leader's store anyway.
    */
   private boolean isCapacityLimited() {
-    return environment.use().limitsData()
-        || (shard < Keyspaces.SYSTEM_SHARD
-            && environment.memory().roomWithoutEviction(shard) != WriteBounds.Room.FREE);
+    return environment.use().limitsData() || roomOnNodes() != Room.FREE;
   }
 
-  private Replicator.Write markIfFull(Replicator.Write asked, long awaited) {
-    // operators need the catalog to gain capacity: to add a node, or to move or drop data
-    WriteBounds.Room room =
-        shard < Keyspaces.SYSTEM_SHARD
-            ? environment.memory().roomWithoutEviction(shard)
-            : WriteBounds.Room.FREE;
-    if (room != WriteBounds.Room.FREE) {
-      return markFull(room, asked, awaited);
-    }
-    return environment.use().isFull()
-        ? markFull(WriteBounds.Room.OVER_QUOTA, asked, awaited)
-        : asked;
+  /** Operators need the catalog to gain capacity: to add a node, or to move or drop data. */
+  private Room roomOnNodes() {
+    return shard < Keyspaces.SYSTEM_SHARD
+        ? environment.memory().roomWithoutEviction(shard)
+        : Room.FREE;
   }
 
   /** A large burst is not worth the copy: it brings its data, and has no short commands. */
@@ -383,10 +369,14 @@ final class WriteAdmission {
    * entry in the log, so that every replica does the same. The result is not known before, so
    * {@code ack=leader} does not apply.
    */
-  private Replicator.Write markFull(WriteBounds.Room room, Replicator.Write asked, long awaited) {
-    Burst burst = BurstEncoder.without(room, asked.burst());
-    PublishedTable.View view = isWorthDryRun(burst) ? table.lookAgainSoon() : null;
-    if (view != null && awaited > 0 && view.appliedIndex() >= awaited) {
+  private Replicator.Write markIfFull(Replicator.Write asked, long awaited) {
+    Room room = roomOnNodes();
+    if (room == Room.FREE && !environment.use().isFull()) {
+      return asked;
+    }
+    Burst burst = BurstEncoder.without(room == Room.FREE ? Room.OVER_QUOTA : room, asked.burst());
+    PublishedTable.View view = awaited > 0 && isWorthDryRun(burst) ? table.lookAgainSoon() : null;
+    if (view != null && view.appliedIndex() >= awaited) {
       long shardTime = driver.core().shardTime(environment.clock().nanos());
       burst = BurstDryRun.withoutRefused(burst, view, shardTime);
     }
@@ -397,16 +387,10 @@ final class WriteAdmission {
   /** A dry run copies the burst's values on the event loop, and without a reservation. */
   private boolean isWorthDryRun(Burst burst) {
     int bytes = burst.bytes().length();
-    return mayOmit
-        && bytes >= MIN_DRY_RUN
+    return bytes >= MIN_DRY_RUN
         && bytes <= MAX_DRY_RUN
         && !memory.isHuge(bytes)
-        && BurstContent.of(burst) == BurstContent.PLAIN;
-  }
-
-  void viewChanged(ClusterView view) {
-    mayOmit =
-        Feature.OMITTED_WRITES.isIn(
-            view.nodes().stream().mapToInt(ClusterView.Node::level).min().orElse(0));
+        && BurstContent.of(burst) == BurstContent.PLAIN
+        && Feature.OMITTED_WRITES.isIn(batcher.view());
   }
 }

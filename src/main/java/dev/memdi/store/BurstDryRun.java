@@ -17,7 +17,6 @@ import dev.memdi.command.Popped;
 import dev.memdi.table.Table;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * Executes a burst on a copy of a leader's table, and leaves out what is refused for lack of room.
@@ -49,7 +48,7 @@ public final class BurstDryRun {
       for (int i = 0; i < writes.size(); i++) {
         LoggedCommand.Client it = writes.get(i);
         if (it.bounds().room() != WriteBounds.Room.FREE
-            && !(it.write() instanceof SetRun) // edges send none while they know of the lack
+            && !(it.write() instanceof SetRun) // edges send none while they know of full memory
             && PopReceipt.of(Popped.stepsOf(it.write())) == null
             && view.decides(it.write(), shardTime)) {
           long index = view.appliedIndex() + 1 + i;
@@ -62,15 +61,15 @@ public final class BurstDryRun {
     } catch (LoopBudget.Exceeded e) {
       // the rest would block the event loop, so only the replicas judge it
     }
-    return writes.stream().map(LoggedCommand.Client::omission).allMatch(Objects::isNull)
-        ? burst
-        : BurstEncoder.again(writes);
+    return writes.stream().anyMatch(it -> it.omission() != null)
+        ? BurstEncoder.again(writes)
+        : burst;
   }
 
   private static LoggedCommand.Client withoutRefused(LoggedCommand.Client write, Outcome outcome) {
     Refusal lack = write.bounds().lackOfRoom();
     if (outcome.equals(new Outcome.Refused(lack))) {
-      return write.reducedTo(Omission.NO_STEPS, new Omission.Whole());
+      return write.reducedTo(new Operation.Steps(List.of(), List.of()), new Omission(List.of()));
     }
     if (!(write.write() instanceof Operation.Steps all
         && outcome instanceof Outcome.Done(Result.Many(List<Result> results), _))) {
@@ -87,6 +86,6 @@ public final class BurstDryRun {
     }
     return refused.isEmpty()
         ? write
-        : write.reducedTo(new Operation.Steps(all.checks(), rest), new Omission.Steps(refused));
+        : write.reducedTo(new Operation.Steps(all.checks(), rest), new Omission(refused));
   }
 }

@@ -275,7 +275,8 @@ class ReplicatorTest {
     LoneReplicator replicator = replicator(ALONE);
     replicator.lead();
     StateMachines.publishApplied(replicator.table, 1);
-    replicator.memory.viewChanged(ClusterView.EMPTY);
+    replicator.memory.viewChanged(
+        new ClusterView(List.of(ViewNodes.of(new NodeId("a", 1), "a:1", true, false))));
     replicator.memory.share(0).heldBy(true, _ -> false);
     replicator.memory.share(0).logged(true);
     replicator.memory.logIsFull(true, 500);

@@ -9,7 +9,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NoSuchElementException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates over the commands of a {@link Burst}, in order. Throws {@link MalformedBytesException}
@@ -169,7 +168,7 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
           default -> {
             sequence += in.takeSigned();
             int tag = in.takeByte();
-            Omission omission = takeOmission(tag);
+            Omission omission = tag == OperationCodec.OMITTED ? takeOmission() : null;
             Operation.Write write =
                 omission == null ? OperationCodec.takeWrite(tag, in) : OperationCodec.readWrite(in);
             long allowance =
@@ -196,12 +195,9 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
     return command;
   }
 
-  private @Nullable Omission takeOmission(int tag) {
-    if (tag == OperationCodec.OMITTED_STEPS) {
-      return new Omission.Steps(
-          in.takeList("positions", () -> (int) in.takeUpTo(Integer.MAX_VALUE, "a position")));
-    }
-    return tag == OperationCodec.OMITTED ? new Omission.Whole() : null;
+  private Omission takeOmission() {
+    return new Omission(
+        in.takeList("positions", () -> (int) in.takeUpTo(Integer.MAX_VALUE, "a position")));
   }
 
   private LoggedCommand readEvict() {

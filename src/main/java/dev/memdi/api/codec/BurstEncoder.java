@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * that of an operation.
  *
  * <p>While the memory for data is full, a leader turns BOUNDED into FULL; into OVER_QUOTA while the
- * quota of the keyspace is used up, or DISK_FULL while an engine's disk is full. In such a burst,
- * an {@link Omission} may precede a write. Versions of memdi that do not know a kind or a tag can't
+ * quota of the keyspace is used up, or DISK_FULL while a needed disk is full. In such a burst, an
+ * {@link Omission} may precede a write. Versions of memdi that do not know a kind or a tag can't
  * read a log that contains it.
  */
 public final class BurstEncoder {
@@ -99,12 +99,9 @@ public final class BurstEncoder {
   private void add(
       long sequence, Operation.Write write, long allowance, @Nullable Omission omission) {
     out.putSigned(sequence - previous);
-    if (omission instanceof Omission.Steps(List<Integer> positions)) {
-      out.putByte(OperationCodec.OMITTED_STEPS);
-      out.putVarint(positions.size());
-      positions.forEach(out::putVarint);
-    } else if (omission != null) {
+    if (omission != null) {
       out.putByte(OperationCodec.OMITTED);
+      out.putList(omission.positions(), position -> out.putVarint(position));
     }
     OperationCodec.writeWrite(write, out);
     if (whole) {

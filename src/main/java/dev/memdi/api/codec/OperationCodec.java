@@ -34,8 +34,7 @@ public final class OperationCodec {
   static final int EXEC = 8;
   static final int COORDINATION = 9;
   private static final int SET_RUN = 10;
-  static final int OMITTED = 11; // only in bursts, like the next one
-  static final int OMITTED_STEPS = 12;
+  static final int OMITTED = 11; // only in bursts
 
   private OperationCodec() {}
 

@@ -57,4 +57,8 @@ public enum Feature {
   public boolean isIn(int other) {
     return other >= level;
   }
+
+  public boolean isIn(ClusterView view) {
+    return isIn(view.nodes().stream().mapToInt(ClusterView.Node::level).min().orElse(0));
+  }
 }

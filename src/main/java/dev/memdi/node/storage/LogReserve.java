@@ -36,20 +36,19 @@ public final class LogReserve {
 
   /** Watches the journal's disk on its own thread, since the disk may block it. */
   public static void start(ActorSystem<?> system, NodeSettings node, DataMemory memory) {
-    if (!node.holdsData()
-        || node.storage().data().isEmpty()
-        || !node.storage().hasEmbeddedJournal()) {
+    var storage = node.storage();
+    if (!node.holdsData() || storage.data().isEmpty() || !storage.hasEmbeddedJournal()) {
       return;
     }
     var journal = system.settings().config().getConfig("memdi-journal");
-    File disk = new File(journal.getString("directory"));
-    var reserve = new LogReserve(disk, journal.getBytes("segment-bytes"), memory);
-    Thread thread =
-        Thread.ofPlatform().daemon().name("memdi-log-reserve").start(() -> reserve.watch(disk));
+    File directory = new File(journal.getString("directory"));
+    var reserve = new LogReserve(directory, journal.getBytes("segment-bytes"), memory);
+    Thread thread = Thread.ofPlatform().daemon().name("memdi-log-reserve").start(reserve::watch);
     var _ = system.getWhenTerminated().thenRun(thread::interrupt);
   }
 
-  private void watch(File disk) {
+  private void watch() {
+    File disk = file.getParentFile();
     try {
       while (true) {
         long free = disk.getUsableSpace(); // also 0 if the directory is missing
@@ -66,25 +65,24 @@ public final class LogReserve {
     if ((left < 0) != isFull) {
       isFull = !isFull;
       LOG.warn("the disk of {} {}", file.getParent(), isFull ? "is full" : "has space again");
-      memory.logIsFull(isFull, segment / 4);
     }
-    if (!isFull && file.length() != bytes && !create()) {
-      var _ = file.delete();
+    memory.logIsFull(isFull, segment / 4);
+    if (!isFull && file.length() != bytes) {
+      create();
     }
     return Duration.ofMillis(Math.clamp(Math.abs(left) >> 21, 50, 1000));
   }
 
-  private boolean create() {
+  private void create() {
     byte[] zeros = new byte[32 << 10];
     try (OutputStream out = Files.newOutputStream(file.toPath())) {
       DurableFile.makePrivate(file.toPath());
       for (long left = bytes; left > 0; left -= zeros.length) {
         out.write(zeros, 0, (int) Math.min(left, zeros.length));
       }
-      return true;
     } catch (IOException e) {
       LOG.debug("can't create {}", file, e); // the journal reports a disk that fails
-      return false;
+      var _ = file.delete();
     }
   }
 }

@@ -63,6 +63,7 @@ public final class SetRuns {
     if (router == null
         || ack == Ack.LEADER // only a single set is answered before its commit
         || !router.knowsCluster() // plain sets need not wait for that
+        || router.isMemoryFull() // a leader can't leave the refused parts of a run out of its log
         || !router.hasLeaders()) {
       return false;
     }

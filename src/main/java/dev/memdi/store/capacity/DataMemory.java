@@ -296,7 +296,7 @@ public final class DataMemory implements IndexMemory.NodeHeap {
             .map(node -> new Limit(node.id().name(), node.memory(), node.reachable()))
             .toList();
     smallest = limits.stream().mapToLong(Limit::bytes).reduce(limit, Math::min);
-    sharesFullLogs = view.nodes().stream().allMatch(it -> Feature.NODE_HEALTH.isIn(it.level()));
+    sharesFullLogs = Feature.NODE_HEALTH.isIn(view);
   }
 
   /** Records whether the engines' disk has only its reserve left. One thread at a time calls it. */
@@ -310,12 +310,16 @@ public final class DataMemory implements IndexMemory.NodeHeap {
   /**
    * Records whether the journal has only its reserve left. One thread at a time calls it.
    *
-   * @param allowance the part of that reserve that the leaders on this node may give to clients
+   * @param allowance what this node's leaders may log for clients in a shortage, also of others
    */
   public void logIsFull(boolean isFull, long allowance) {
-    logAllowance.set(allowance);
-    logFullHere = isFull;
-    listener.run();
+    if (shares.keySet().stream().noneMatch(this::lacksLog)) {
+      logAllowance.set(allowance);
+    }
+    if (isFull != logFullHere) {
+      logFullHere = isFull;
+      listener.run();
+    }
   }
 
   /** Whether this node's journal or engines have only their reserve left. */

@@ -59,11 +59,17 @@ class PlainSetsTest {
   private final SetRuns runs = new SetRuns(loop, 1 << 20);
   private final List<List<Outcome>> answers = new ArrayList<>();
   private volatile @Nullable Outcome scripted;
+  private volatile boolean isFull;
   private final Router router =
       new PinnedRouter() {
         @Override
         protected Router delegate() {
           return node.routers().byDefault();
+        }
+
+        @Override
+        public boolean isMemoryFull() {
+          return isFull;
         }
 
         @Override
@@ -139,6 +145,16 @@ class PlainSetsTest {
     try (RawRespClient client = new RawRespClient(serve(""))) {
       assertThat(set(client, "run:a", "run:b")).containsOnly("OK");
       assertThat(sent).isNotEmpty().noneMatch(SetRun.class::isInstance);
+    }
+  }
+
+  /** A leader can leave refused steps out of its log, but no part of a run. */
+  @Test
+  void setsTakeTheGeneralPathWhileMemoryIsFull() {
+    isFull = true;
+    try (RawRespClient client = new RawRespClient(serve(""))) {
+      assertThat(set(client, "{run}a", "{run}b")).containsOnly("OK");
+      assertThat(sent).noneMatch(SetRun.class::isInstance);
     }
   }
 
