@@ -388,9 +388,7 @@ public final class DurableLog<E, S>
 
   private void read(Read<E> read) {
     long after = lastSequenceNumber(context) - read.latest();
-    Behavior<Object> replay =
-        LogReplay.read(
-            plugins, persistenceId().id(), after + 1, after + read.count(), read.reader());
+    var replay = LogReplay.read(plugins, persistenceId().id(), after, read);
     context.spawnAnonymous(replay, DispatcherSelector.blocking()); // its reader may copy much
   }
 

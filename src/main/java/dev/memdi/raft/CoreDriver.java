@@ -209,7 +209,7 @@ final class CoreDriver {
     if (received.message() instanceof SaveClaim claim) {
       turns.heard(received.from(), claim);
       if (claim.state() == SaveClaim.State.SAVING) {
-        retention.saves(received.from(), environment.clock().nanos());
+        retention.lags().saves(core, received.from(), environment.clock().nanos());
       }
     } else if (received.message() instanceof Message.SnapshotChunk chunk) {
       snapshots.receive(
@@ -332,7 +332,7 @@ final class CoreDriver {
   }
 
   private void reviewLog(long now, boolean heartbeat) {
-    if (!retention.review(core, now, heartbeat)) {
+    if (!retention.review(core, now, heartbeat, applied())) {
       logger.debug(
           "{}: gives up a snapshot, since the log after it is too long", Keyspaces.nameOf(shard));
       step(new Input.GiveUpSnapshot());
@@ -439,20 +439,22 @@ final class CoreDriver {
     }
     log.ifPresent(writer -> compactOnDisk(writer, share));
     if (log.isEmpty() || !log.get().pinsEntries()) {
-      // a store with an engine may pause, and its snapshot needs the entries that follow it
-      long applied =
-          environment.stores().isPresent() ? actors.publishedTable().appliedIndex() : passedToStore;
       long now = environment.clock().nanos();
       long forLarge =
           compaction.neededAfter(core, now, () -> environment.caches().retainedBytes() / 4);
       inTransitAfter = forLarge;
       long forReaders = readers.neededAfter(core.log(), now, share.readerBytes());
       long unneeded =
-          Math.min(Math.min(applied, forLarge), Math.min(forReaders, retention.needsAfter()));
+          Math.min(Math.min(applied(), forLarge), Math.min(forReaders, retention.needsAfter()));
       compaction
           .due(core.log(), unneeded, Compaction.limits(core.log(), core.role(), share.log()))
           .ifPresent(due -> step(new Input.Compact(due.index(), retention.keepsOnDisk(core))));
     }
+  }
+
+  /** A store with an engine may pause, and its snapshot needs the entries that follow it. */
+  private long applied() {
+    return environment.stores().isEmpty() ? passedToStore : actors.publishedTable().appliedIndex();
   }
 
   void countMemory() {

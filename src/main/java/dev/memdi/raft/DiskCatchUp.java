@@ -22,13 +22,11 @@ final class DiskCatchUp {
   private static final int PATIENCE = 10;
 
   private static final class Reading {
-    final long term;
     final long since;
     boolean isRequested;
     @Nullable Log page;
 
-    Reading(long term, long since) {
-      this.term = term;
+    Reading(long since) {
       this.since = since;
     }
   }
@@ -37,6 +35,7 @@ final class DiskCatchUp {
   private final Executor thread;
   private final Runnable failed;
   private final Map<NodeId, Reading> readings = new HashMap<>();
+  private long term; // of the readings
 
   /**
    * @param thread runs tasks on the thread that calls this object, and then {@link #send}
@@ -49,40 +48,33 @@ final class DiskCatchUp {
 
   /** Call it when a member has answered, a page has arrived, or time has passed. */
   void send(RaftCore core, long now, Consumer<Input> step) {
-    if (!readings.isEmpty()) {
-      readings
-          .entrySet()
-          .removeIf(it -> it.getValue().term != core.term() || !reads(core, it.getKey(), now));
+    if (!(core.role() instanceof Role.Leader leader) || term != core.term()) {
+      term = core.term();
+      readings.clear();
+      return;
     }
-    if (core.role() instanceof Role.Leader leader) {
-      leader
-          .peers()
-          .forEach((id, member) -> {
-            if (member.next() <= core.log().baseIndex() && reads(core, id, now)) {
-              send(core, id, member, now, step);
-            }
-          });
-    }
-  }
-
-  private static boolean reads(RaftCore core, NodeId id, long now) {
-    if (!(core.role() instanceof Role.Leader leader)) {
-      return false;
-    }
-    Progress member = leader.peers().get(id);
-    return member != null
-        && leader.sendsFromDisk(member, core.log())
-        && now - member.heardAt() < core.parameters().quorumNanos();
+    readings.keySet().retainAll(leader.peers().keySet());
+    leader
+        .peers()
+        .forEach((id, member) -> {
+          if (leader.sendsFromDisk(member, core.log())
+              && now - member.heardAt() < core.parameters().quorumNanos()) {
+            send(core, id, member, now, step);
+          } else {
+            readings.remove(id);
+          }
+        });
   }
 
   private void send(RaftCore core, NodeId id, Progress member, long now, Consumer<Input> step) {
     long sent = member.next() - 1;
-    Reading reading = readings.computeIfAbsent(id, _ -> new Reading(core.term(), now));
+    Reading reading = readings.computeIfAbsent(id, _ -> new Reading(now));
     Log page = reading.page;
     if (page != null && page.holds(sent) && sent < page.lastIndex()) {
       step.accept(new Input.SendPage(id, page));
     } else if (page != null) {
-      if (sent != page.lastIndex() || member.match() >= page.baseIndex() || !isStreaming(member)) {
+      boolean streams = member.mode() instanceof Progress.Mode.Streaming;
+      if (sent != page.lastIndex() || member.match() >= page.baseIndex() || !streams) {
         readings.remove(id); // so at most two pages are in flight
         send(core, id, member, now, step);
       }
@@ -96,10 +88,6 @@ final class DiskCatchUp {
                   thread.execute(
                       () -> read.ifPresentOrElse(it -> reading.page = it, this::giveUp)));
     }
-  }
-
-  private static boolean isStreaming(Progress member) {
-    return member.mode() instanceof Progress.Mode.Streaming;
   }
 
   private void giveUp() {

@@ -377,7 +377,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
   private void viewChanged(ShardReplica.ViewChanged changed) {
     batcher.viewChanged(changed.view());
     driver.turns().viewChanged(changed.view());
-    driver.retention().viewChanged(changed.view());
+    driver.retention().lags().viewChanged(changed.view());
     maintenance.viewChanged(changed);
   }
 

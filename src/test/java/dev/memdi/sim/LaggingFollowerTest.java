@@ -10,11 +10,13 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
+import dev.memdi.durable.journal.EmbeddedJournal;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Use;
 import dev.memdi.raft.core.Effect;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
+import dev.memdi.raft.core.Role;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.sim.engine.Disturbance;
@@ -23,6 +25,7 @@ import dev.memdi.sim.engine.RunTrace;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
 import dev.memdi.sim.invariant.Invariant;
+import dev.memdi.store.Store;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,6 +35,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.pekko.persistence.SaveSnapshotSuccess;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients overwrite a few keys. A log has 128 KiB in memory, and 256 KiB on disk. */
@@ -51,6 +55,7 @@ class LaggingFollowerTest {
   private final World world = new World(1, RunTrace.ofHash());
   private final List<Outcome> errors = new ArrayList<>();
   private final Map<String, Long> commits = new HashMap<>(); // by node
+  private final List<Boolean> followedOnDisk = new ArrayList<>(); // for each snapshot to send
   private Cluster cluster;
   private SimNode leader;
   private SimNode follower;
@@ -146,9 +151,79 @@ class LaggingFollowerTest {
     assertThat(snapshots).isOne();
   }
 
-  /** The old values of its own snapshot fill the follower's heap, so it ignores entries. */
+  @Test
+  @Tag("long")
+  void followerCatchesUpUnderLoadIfTheLeaderCanNeverReadItsLog() {
+    start(Scenario.threeNodes().onDisk());
+    keys = 75;
+    world.withhold((_, _, message) -> message instanceof EmbeddedJournal.Read);
+    follower.kill();
+    write(300 * KIB);
+    slowFollower();
+    cluster.start(follower);
+
+    for (int i = 0; i < 1400 && lag() > 8; i++) {
+      write(VALUE);
+      world.run(Duration.ofMillis(25));
+    }
+
+    assertThat(lag()).isLessThanOrEqualTo(8);
+    assertThat(followedOnDisk).isNotEmpty();
+  }
+
+  /** A store that pauses for its flush answers a capture before the entries that wait. */
+  @Test
+  void diskKeepsTheEntriesAfterASnapshotOfAStoreThatLags() {
+    start(Scenario.threeNodes().onDisk().with(Scenario.Tables.IN_ENGINE));
+    follower.kill();
+    write(1024 * KIB);
+    var flush = world.withhold((node, _, it) -> node == leader && it instanceof Store.Capture);
+    while (!flush.hasAny()) {
+      write(VALUE);
+    }
+    world.withhold((node, _, it) -> node == leader && it instanceof Store.Apply);
+    for (int i = 0; i < 8; i++) {
+      submit(_ -> {});
+    }
+    world.run(Duration.ofMillis(200));
+    flush.heal();
+    world.run(Duration.ofSeconds(1));
+
+    cluster.start(follower);
+
+    await(() -> !followedOnDisk.isEmpty());
+    assertThat(followedOnDisk).containsExactly(true);
+  }
+
   @Test
   void leaderSlowsItsWritesForAVoterThatAwaitsItsSave() {
+    world.schedule(Duration.ofSeconds(10), withholdSaveOfFollower()::heal);
+
+    write(2048 * KIB);
+
+    awaitFollower();
+    assertThat(snapshots).as("snapshots").isZero();
+    assertThat(errors).isEmpty();
+  }
+
+  /** Its journal is idle, so it is not sick. */
+  @Test
+  @Tag("long")
+  void voterWhoseSaveNeverEndsSlowsWritesOnlyForAWhile() {
+    withholdSaveOfFollower();
+    while (slowestWrite < Duration.ofMillis(200).toNanos()) {
+      write(VALUE);
+    }
+    world.run(Duration.ofSeconds(35));
+    slowestWrite = 0;
+
+    write(VALUE);
+
+    assertThat(Duration.ofNanos(slowestWrite)).isLessThan(Duration.ofMillis(200));
+  }
+
+  /** The old values of its own snapshot fill the follower's heap, so it ignores entries. */
+  private Disturbance withholdSaveOfFollower() {
     var turns =
         new SafetyRules() {
           @Override
@@ -161,16 +236,7 @@ class LaggingFollowerTest {
     write(keys * VALUE);
     MemoryAccount account = MemoryAccount.of(follower.system());
     account.reserve(Use.SNAPSHOTS).set(account.rules().total());
-    Disturbance save =
-        world.withhold(
-            (node, _, message) -> node == follower && message instanceof SaveSnapshotSuccess);
-    world.schedule(Duration.ofSeconds(10), save::heal);
-
-    write(2048 * KIB);
-
-    awaitFollower();
-    assertThat(snapshots).as("snapshots").isZero();
-    assertThat(errors).isEmpty();
+    return world.withhold((node, _, it) -> node == follower && it instanceof SaveSnapshotSuccess);
   }
 
   private void start(Scenario three) {
@@ -197,6 +263,10 @@ class LaggingFollowerTest {
     assertThat(errors).isEmpty();
     assertThat(largestLog).as("log in memory").isLessThan(320 * KIB);
     assertThat(Duration.ofNanos(slowestWrite)).isLessThan(Duration.ofSeconds(1));
+  }
+
+  private long lag() {
+    return commits.get(leader.name()) - commits.get(follower.name());
   }
 
   private void awaitFollower() {
@@ -244,6 +314,9 @@ class LaggingFollowerTest {
       commits.put(before.self().name(), step.next().commit());
       if (step.next().isLeader()) {
         largestLog = Math.max(largestLog, step.next().log().bytes());
+      }
+      if (input instanceof Input.SnapshotTaken taken && before.role() instanceof Role.Leader it) {
+        followedOnDisk.add(it.onDiskAfter() <= taken.base().index());
       }
       snapshots += (int) step.now().stream().filter(Effect.TakeSnapshot.class::isInstance).count();
     }

@@ -27,24 +27,41 @@ public final class LagLimit {
     long match;
     long chunks;
     long progressAt;
-    long roomAt; // or its progress, if that is later
+    long activeAt; // or its claim of a save, if that is later
+    long roomAt; // or its activity, if that is later
+    long doublings;
     boolean stuck;
   }
 
   private final Map<NodeId, Lag> lags = new HashMap<>();
+  private final long chunkBytes;
   private ClusterView view = ClusterView.EMPTY;
   private long room = Long.MAX_VALUE;
   private int doublings;
+
+  public LagLimit(long chunkBytes) {
+    this.chunkBytes = chunkBytes;
+  }
+
+  /** The member needs the entries after this index, now or after its snapshot. */
+  static long position(Progress member) {
+    return member.mode() instanceof Progress.Mode.Installing it
+        ? it.snapshotIndex()
+        : member.match();
+  }
 
   public void viewChanged(ClusterView changed) {
     view = changed;
   }
 
-  /** A member that saves may lack the memory for entries until it is done, which is progress. */
-  public void saves(NodeId member, long now) {
+  /**
+   * A member that saves may lack the memory for entries until it is done. That counts as progress
+   * only for a while, since a hung save need not make its node sick.
+   */
+  public void saves(RaftCore core, NodeId member, long now) {
     Lag lag = lags.get(member);
-    if (lag != null) {
-      lag.progressAt = lag.roomAt = now;
+    if (lag != null && now - lag.progressAt < core.parameters().storingNanos()) {
+      lag.activeAt = lag.roomAt = now;
       lag.stuck = false;
     }
   }
@@ -58,7 +75,7 @@ public final class LagLimit {
     return room;
   }
 
-  /** How often the longest hold doubles, because writes that waited too long outrun a voter. */
+  /** How often the longest hold doubles, because writes that waited too long outrun a member. */
   public int doublings() {
     return doublings;
   }
@@ -74,52 +91,49 @@ public final class LagLimit {
   }
 
   /**
-   * A member and what it lacks.
-   *
-   * @param position it needs the entries after this index, now or after its snapshot
-   * @param chunkBytes the size of a snapshot's chunk
-   */
-  public record Member(NodeId id, Progress progress, long position, long chunkBytes) {}
-
-  /**
    * Returns whether writes would wait for that member.
    *
    * @param bytesAfter the size of the log after an index
    */
   public boolean review(
-      RaftCore core, Member member, LongUnaryOperator bytesAfter, long limit, long now) {
-    Progress progress = member.progress();
+      RaftCore core,
+      NodeId id,
+      Progress progress,
+      LongUnaryOperator bytesAfter,
+      long limit,
+      long now) {
+    long position = position(progress);
     long timeout = core.parameters().quorumNanos();
-    boolean isSound = now - progress.heardAt() < timeout && !isSick(member.id());
+    boolean isSound = now - progress.heardAt() < timeout && !isSick(id);
     // without its next entry, or each huge one would delay the writes after it
-    long lacks = bytesAfter.applyAsLong(member.position() + 1);
+    long lacks = bytesAfter.applyAsLong(position + 1);
     boolean installs = progress.mode() instanceof Progress.Mode.Installing;
-    boolean votes = !installs && core.configuration().isVoter(member.id());
-    if (lacks <= limit / 2 && !installs && (votes || !lags.containsKey(member.id()))) {
-      lags.remove(member.id());
+    boolean votes = !installs && core.configuration().isVoter(id);
+    if (lacks <= limit / 2 && !installs && (votes || !lags.containsKey(id))) {
+      lags.remove(id);
       return isSound;
     }
-    Lag lag = lags.get(member.id());
+    Lag lag = lags.get(id);
     if (lag == null) {
       lag = new Lag();
       lag.allowed = Math.max(limit, lacks + limit / 2);
-      lag.position = member.position();
+      lag.position = position;
       lag.match = progress.match();
-      lag.progressAt = now - timeout; // none yet: it may just have died
+      lag.progressAt = lag.activeAt = now - timeout; // none yet: it may just have died
       lag.roomAt = now;
-      lags.put(member.id(), lag);
+      lags.put(id, lag);
     }
     long chunks = progress.mode() instanceof Progress.Mode.Installing it ? it.acknowledged() : 0;
     if (chunks > lag.chunks || progress.match() > lag.match) {
-      long gained = Math.max(0, chunks - lag.chunks) * member.chunkBytes();
+      long gained = Math.max(0, chunks - lag.chunks) * chunkBytes;
       long acknowledged = Math.max(0, bytesAfter.applyAsLong(lag.position + 1) - lacks);
       // a learner is promoted only when it has caught up
       long least = votes ? limit : core.parameters().batchBytes();
       lag.allowed = Math.max(least, lag.allowed + (gained - acknowledged) / 2);
-      lag.progressAt = lag.roomAt = now;
+      lag.progressAt = lag.activeAt = lag.roomAt = now;
       lag.stuck = false;
     }
-    lag.position = member.position();
+    lag.position = position;
     lag.match = progress.match();
     lag.chunks = chunks;
     lag.allowed = Math.min(lag.allowed, lacks + limit);
@@ -127,12 +141,15 @@ public final class LagLimit {
     lag.stuck |= now - lag.roomAt > PATIENCE * timeout;
     if (!isSound || lag.stuck) {
       lag.allowed = Math.max(lag.allowed, lacks + limit / 2); // debt would stop writes later
+      lag.doublings = 0;
       return false;
     }
     room = Math.min(room, lag.allowed - lacks);
-    if (votes && now - lag.progressAt < timeout) {
+    if (!installs && now - lag.activeAt < timeout) {
       long quarters = 4 * (lacks - lag.allowed) / limit;
-      doublings = Math.clamp(quarters, doublings, MAX_DOUBLINGS);
+      // writes may outrun a learner by the limit; then they stay slow, since it must catch up fully
+      lag.doublings = votes ? quarters : Math.max(lag.doublings, quarters - 4);
+      doublings = Math.clamp(lag.doublings, doublings, MAX_DOUBLINGS);
     }
     return true;
   }

@@ -1,6 +1,5 @@
 package dev.memdi.raft.maintenance;
 
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.Progress;
 import dev.memdi.raft.core.RaftCore;
@@ -16,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +63,7 @@ public final class LogRetention {
   private final BooleanSupplier isDiskTight;
   private final Set<NodeId> installing = new HashSet<>();
   private final Map<NodeId, Allowance> catchingUp = new HashMap<>();
-  private final LagLimit lags = new LagLimit();
+  private final LagLimit lags;
   private final Allowance transfer = new Allowance();
   private Role.SnapshotState.@Nullable Ready snapshot;
   private long begunAt;
@@ -91,16 +89,11 @@ public final class LogRetention {
     this.isDiskTight = isDiskTight;
     this.shard = shard;
     this.caches = caches;
+    this.lags = new LagLimit(caches.share().log().chunkBytes());
   }
 
-  /** No write waits for a member that is sick in this view. */
-  public void viewChanged(ClusterView view) {
-    lags.viewChanged(view);
-  }
-
-  /** See {@link LagLimit#saves}. */
-  public void saves(NodeId member, long now) {
-    lags.saves(member, now);
+  public LagLimit lags() {
+    return lags;
   }
 
   /** The bytes of writes that may be appended now, apart from those that have waited too long. */
@@ -138,8 +131,9 @@ public final class LogRetention {
    * Call it after each step. Returns false if the leader must give up its snapshot.
    *
    * @param heartbeat whether a learner that has caught up is promoted after this step
+   * @param applied no later snapshot for a member has a lower index
    */
-  public boolean review(RaftCore core, long now, boolean heartbeat) {
+  public boolean review(RaftCore core, long now, boolean heartbeat, long applied) {
     room = Long.MAX_VALUE;
     needsAfter = Long.MAX_VALUE;
     boolean usesDisk = writer.isPresent() && core.isLeader() && !isDiskTight.getAsBoolean();
@@ -155,7 +149,7 @@ public final class LogRetention {
       leader.peers().forEach((id, member) -> review(core, id, member, now, heartbeat));
       keeps = reviewSnapshot(core, leader, now);
     }
-    reviewLags(core, now, heartbeat);
+    reviewLags(core, now, heartbeat, applied);
     if (snapshot == null || transfer.stuck) {
       caches.endTurn(shard);
     }
@@ -171,25 +165,12 @@ public final class LogRetention {
     return keeps;
   }
 
-  private void reviewLags(RaftCore core, long now, boolean heartbeat) {
+  private void reviewLags(RaftCore core, long now, boolean heartbeat, long applied) {
     lags.begin(core);
     neededOnDisk = Long.MAX_VALUE;
     if (core.role() instanceof Role.Leader leader) {
-      leader
-          .peers()
-          .forEach((id, member) -> {
-            long position =
-                member.mode() instanceof Progress.Mode.Installing it
-                    ? it.snapshotIndex()
-                    : member.match();
-            if (position >= onDiskAfter && position != Long.MAX_VALUE) {
-              reviewOnDisk(core, id, member, position, now, heartbeat);
-            } else if (position == 0 && member.next() > onDiskAfter) { // it has not answered yet
-              keepOnDisk(onDiskAfter, 1, heartbeat);
-            } else {
-              reviewVoter(core, id, member, now);
-            }
-          });
+      keepOnDisk(Math.max(applied, onDiskAfter), 1, heartbeat);
+      leader.peers().forEach((id, member) -> reviewLag(core, id, member, now, heartbeat));
     }
     if (writer.isPresent() && (heartbeat || !core.isLeader())) {
       writer.get().written().keepAfter(neededOnDisk);
@@ -197,23 +178,27 @@ public final class LogRetention {
     }
   }
 
-  private void reviewOnDisk(
-      RaftCore core, NodeId id, Progress member, long position, long now, boolean heartbeat) {
-    Log log = core.log();
-    WrittenLog written = writer.orElseThrow().written();
-    LongUnaryOperator bytesAfter =
-        index ->
-            Math.max(
-                log.bytesAfter(index), index < log.baseIndex() ? written.bytesAfter(index) : 0);
-    var limits = caches.share().log();
-    var lagging = new LagLimit.Member(id, member, position, limits.chunkBytes());
-    boolean slows = lags.review(core, lagging, bytesAfter, limits.logBytes(), now);
-    keepOnDisk(position, slows ? 2 : 1, heartbeat);
+  private void reviewLag(RaftCore core, NodeId id, Progress member, long now, boolean heartbeat) {
+    long position = LagLimit.position(member);
+    if (position >= onDiskAfter && position != Long.MAX_VALUE) {
+      long limit = caches.share().log().logBytes();
+      boolean slows = lags.review(core, id, member, it -> bytesAfter(core.log(), it), limit, now);
+      keepOnDisk(position, slows ? 2 : 1, heartbeat);
+    } else if (position == Long.MAX_VALUE || (position == 0 && member.next() > onDiskAfter)) {
+      keepOnDisk(onDiskAfter, 1, heartbeat); // its snapshot or its first answer is still to come
+    } else {
+      reviewVoter(core, id, member, now);
+    }
+  }
+
+  private long bytesAfter(Log log, long index) {
+    long onDisk = index < log.baseIndex() ? writer.orElseThrow().written().bytesAfter(index) : 0;
+    return Math.max(log.bytesAfter(index), onDisk);
   }
 
   /** Beyond twice the table and some logs, a new snapshot is cheaper than the entries. */
   private void keepOnDisk(long after, int factor, boolean heartbeat) {
-    if (!heartbeat) {
+    if (!heartbeat || after == Long.MAX_VALUE) {
       return;
     }
     var limits = caches.share().log();
@@ -237,7 +222,7 @@ public final class LogRetention {
       return;
     }
     long limit = Math.max(caches.share().log().memoryLogBytes(), (long) quarter());
-    if (lags.review(core, new LagLimit.Member(id, member, match, 0), log::bytesAfter, limit, now)
+    if (lags.review(core, id, member, log::bytesAfter, limit, now)
         && match < log.middle(core.commit()) // a compaction drops no more
         && log.bytesAfter(match + 1) - log.bytesAfter(core.commit()) <= 2 * limit) {
       needsAfter = Math.min(needsAfter, match);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Sickness;
+import dev.memdi.raft.core.log.MembershipChange;
 import dev.memdi.raft.maintenance.LagLimit;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -13,8 +14,9 @@ class LagLimitTest {
   private static final int KIB = 1 << 10;
   private static final long ANY = Long.MAX_VALUE / KIB;
 
-  private final LagLimit limit = new LagLimit();
+  private final LagLimit limit = new LagLimit(0);
   private final Subject leader = Subject.leader("b", "c");
+  private String lagging = "b";
 
   private void write(int entries) {
     for (int i = 0; i < entries; i++) {
@@ -25,14 +27,14 @@ class LagLimitTest {
   }
 
   private void acknowledges(int entries) {
-    leader.acknowledged("b", leader.progress("b").match() + entries);
+    leader.acknowledged(lagging, leader.progress(lagging).match() + entries);
   }
 
   private long roomKib() {
-    Progress b = leader.progress("b");
-    var member = new LagLimit.Member(Subject.ids("b").getFirst(), b, b.match(), 0);
-    limit.begin(leader.core);
-    var _ = limit.review(leader.core, member, leader.core.log()::bytesAfter, 16 * KIB, leader.now);
+    Progress it = leader.progress(lagging);
+    RaftCore core = leader.core;
+    limit.begin(core);
+    var _ = limit.review(core, Given.id(lagging), it, core.log()::bytesAfter, 16 * KIB, leader.now);
     return limit.room() / KIB;
   }
 
@@ -95,5 +97,23 @@ class LagLimitTest {
     assertThat(roomKib()).isNegative();
 
     assertThat(limit.doublings()).isEqualTo(2);
+  }
+
+  @Test
+  void writesThatOutrunALearnerByTheLimitWaitLongerUntilItIsPromoted() {
+    leader.tell(new Input.Change(new MembershipChange.AddLearner(Given.peer("d"))));
+    lagging = "d";
+    acknowledges(2);
+    write(27);
+    acknowledges(1);
+    write(1);
+    assertThat(limit.doublings()).isZero();
+
+    write(12);
+    assertThat(limit.doublings()).isOne();
+
+    acknowledges(30);
+    write(1);
+    assertThat(limit.doublings()).isOne();
   }
 }

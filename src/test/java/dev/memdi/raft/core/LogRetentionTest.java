@@ -44,7 +44,7 @@ class LogRetentionTest {
   }
 
   private boolean review() {
-    return retention.review(leader.core, leader.now, false);
+    return retention.review(leader.core, leader.now, false, leader.core.commit());
   }
 
   private long capacityKib() {
@@ -60,7 +60,7 @@ class LogRetentionTest {
   @Test
   void noWriteWaitsForTheSnapshotOfASickMember() {
     write(1024);
-    retention.viewChanged(ClusterView.EMPTY.withSick(Map.of("b", Sickness.SLOW_DISK)));
+    retention.lags().viewChanged(ClusterView.EMPTY.withSick(Map.of("b", Sickness.SLOW_DISK)));
 
     has(1);
 
@@ -162,7 +162,7 @@ class LogRetentionTest {
     assertThat(retention.needsAfter()).isEqualTo(first);
 
     leader.acknowledged("b");
-    assertThat(retention.review(leader.core, leader.now, true)).isTrue();
+    assertThat(retention.review(leader.core, leader.now, true, leader.core.commit())).isTrue();
     assertThat(retention.room()).isEqualTo(Long.MAX_VALUE);
     assertThat(retention.needsAfter()).isEqualTo(Long.MAX_VALUE);
   }
