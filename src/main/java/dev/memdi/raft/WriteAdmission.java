@@ -114,6 +114,7 @@ final class WriteAdmission {
         core.isLeader() && (isRecovering || isCapacityLimited()) ? lastPossiblyCommitted() : 0;
     int bytes = write.burst().bytes().length();
     if (delayed.isEmpty()
+        && !isThrottled()
         && !lacksMemoryFor(write)
         && !isRecovering
         && !eviction.policy().evicts()
@@ -132,7 +133,7 @@ final class WriteAdmission {
     } else {
       delayed.add(new Delayed(write, now, awaited));
       memory.delayed.set(memory.delayed.bytes() + MemoryAccount.sizeOf(bytes));
-      if (lacksMemoryFor(write)) {
+      if (!isThrottled() && lacksMemoryFor(write)) {
         memory.waited();
       }
       admitDelayed();
@@ -140,13 +141,13 @@ final class WriteAdmission {
   }
 
   private boolean lacksMemoryFor(Replicator.Write write) {
-    return delays(write.burst().bytes().length()) || waitsForCopy(write);
+    return memory.delays(write.burst().bytes().length()) || waitsForCopy(write);
   }
 
   /** A write that outruns a resharding waits like one that lacks memory. */
-  private boolean delays(int bytes) {
+  private boolean isThrottled() {
     WriteThrottle throttle = table.throttle();
-    return (throttle != null && throttle.holds()) || memory.delays(bytes);
+    return throttle != null && throttle.holds();
   }
 
   private boolean waitsForCopy(Replicator.Write write) {
@@ -208,7 +209,7 @@ final class WriteAdmission {
     while (!delayed.isEmpty() && !mustWait(delayed.element(), admission)) {
       Replicator.Write write = delayed.element().write;
       int bytes = write.burst().bytes().length();
-      boolean lacksMemory = batcher.takesWrites() && delays(bytes);
+      boolean lacksMemory = batcher.takesWrites() && (isThrottled() || memory.delays(bytes));
       // A huge write of another node waits there, since that node has a copy anyway.
       boolean returns = memory.isHuge(bytes) && write.replyTo().path().address().hasGlobalScope();
       if ((lacksMemory && !returns && !batcher.isTooLong(2 * (now - delayed.element().since)))

@@ -19,6 +19,7 @@ import dev.memdi.api.ViewNodes;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.api.codec.NumberedRead;
+import dev.memdi.memory.Use;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.ShardBootstrap;
@@ -31,6 +32,7 @@ import dev.memdi.raft.environment.ReplicaListener;
 import dev.memdi.store.CommittedEntry;
 import dev.memdi.store.StateMachines;
 import dev.memdi.store.Store;
+import dev.memdi.store.WriteThrottle;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.TransactionCodec;
@@ -445,6 +447,19 @@ class ReplicatorTest {
     assertThat(only(RejectedBurst.class, heard)).map(RejectedBurst::burst).containsExactly(3L, 4L);
     assertThat(only(Answers.class, replicator.tell(new Replicator.Heartbeat())))
         .containsExactly(new Answers(0, Answers.Progress.LONG_COMMAND));
+  }
+
+  @Test
+  void writeThatAReshardingSlowsIsNoLackOfMemory() {
+    LoneReplicator replicator = replicator(ALONE);
+    replicator.lead();
+    WriteThrottle throttle = new WriteThrottle(() -> 0);
+    throttle.brake(1_000);
+    replicator.table.throttleBy(throttle);
+    assertThat(only(Store.Apply.class, replicator.tell(replicator.write(1, 50_000)))).hasSize(1);
+
+    assertThat(only(Store.Apply.class, replicator.tell(replicator.write(2, 10)))).isEmpty();
+    assertThat(replicator.caches.account().child(Use.REPLICATION).waits()).isZero();
   }
 
   /** Otherwise its batch would keep its locks for ever. */

@@ -13,6 +13,7 @@ import dev.memdi.sim.engine.LinkProfile;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 class CrowdedReshardingTest {
   private static final String SETTINGS =
       """
+      pekko.remote.artery.advanced.maximum-frame-size = 4MiB
       memdi.raft {
         snapshot { log-entries = 5000, log-bytes = 64MiB }, batch-bytes = 128KiB, window-bytes = 4MiB
       }
@@ -35,12 +37,13 @@ class CrowdedReshardingTest {
   private final List<Outcome> failures = new ArrayList<>();
   private int writing = WRITERS;
   private boolean leaving;
+  private long longestWait;
 
   @Test
   void writersThatOutrunTheCopyAreSlowedAndLoseNothing() {
     try (var run =
         new ReshardingRun(1, Scenario.threeNodes().withoutClients().ofOneShard(), SETTINGS)) {
-      Duration delay = Duration.ofMillis(50);
+      Duration delay = Duration.ofMillis(100);
       run.world.network().profile(LinkProfile.PERFECT.withDelay(delay, delay));
       List<Cluster.Life> nodes = List.copyOf(run.cluster.lives());
       IntStream.range(0, WRITERS).forEach(i -> write(run, nodes.get(i % nodes.size()), i));
@@ -56,6 +59,7 @@ class CrowdedReshardingTest {
       run.await("the writers leave", () -> writing == 0);
 
       assertThat(failures).isEmpty();
+      assertThat(Duration.ofNanos(longestWait)).as("slowed").isGreaterThan(Duration.ofSeconds(2));
       for (int i = 0; i < WRITERS; i++) {
         var found = (Result.Found) run.call(new Operation.Get(keyOf(i)));
         assertThat(ByteBuffer.wrap(found.value().array()).getInt()).isEqualTo(acknowledged[i]);
@@ -77,13 +81,17 @@ class CrowdedReshardingTest {
   }
 
   private void write(ReshardingRun run, Cluster.Life node, int writer) {
-    byte[] value = ByteBuffer.allocate(VALUE_BYTES).putInt(acknowledged[writer] + 1).array();
+    byte[] value = new byte[VALUE_BYTES];
+    Arrays.fill(value, (byte) 1); // a table does not store the zeros of a large string
+    ByteBuffer.wrap(value).putInt(acknowledged[writer] + 1);
     var set = new Operation.Set(keyOf(writer), Bytes.wrap(value), Expiry.KEEP, Condition.ALWAYS);
+    long begun = run.world.nanos();
     node.routers()
         .byDefault()
         .submit(
             TransactionClients.request(set).within(Duration.ofSeconds(5)).patiently(),
             outcome -> {
+              longestWait = Math.max(longestWait, run.world.nanos() - begun);
               if (outcome instanceof Outcome.Done) {
                 acknowledged[writer]++;
               } else {

@@ -428,9 +428,8 @@ class CopyServiceTest {
   }
 
   private void set(Key key, int bytes, Expiry expiry) {
-    old.all
-        .get(FROM.shardOf(key))
-        .apply(new Operation.Set(key, Bytes.wrap(new byte[bytes]), expiry, Condition.ALWAYS));
+    Bytes value = Bytes.utf8("x".repeat(bytes)); // the zeros of a large string are not stored
+    old.all.get(FROM.shardOf(key)).apply(new Operation.Set(key, value, expiry, Condition.ALWAYS));
   }
 
   private void awaitReady() {
