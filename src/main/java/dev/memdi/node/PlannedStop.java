@@ -16,6 +16,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.pattern.Patterns;
 
 /**
  * Hands over the primary and all leaderships before a node stops, so that clients wait only for
@@ -109,14 +110,7 @@ record PlannedStop(
     if (!canTransfer(board.get(), cluster.view()) || left.isNegative()) {
       return CompletableFuture.completedStage(Done.getInstance());
     }
-    CompletableFuture<Done> later = new CompletableFuture<>();
-    system
-        .scheduler()
-        .scheduleOnce(
-            POLL_INTERVAL,
-            () -> untilTransferred(left.minus(POLL_INTERVAL)).thenAccept(later::complete),
-            system.executionContext());
-    return later;
+    return Patterns.after(POLL_INTERVAL, system, () -> untilTransferred(left.minus(POLL_INTERVAL)));
   }
 
   /**

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 /** Runs nodes as child processes on this machine, and stops them. */
 final class LocalCluster {
   private static final Duration ASK_PAUSE = Duration.ofMillis(200);
-  private static final Duration STOP_PATIENCE = Duration.ofSeconds(20);
+  private static final Duration STOP_PATIENCE = Duration.ofSeconds(30); // a node needs up to 25
 
   /** The exit code after SIGKILL. */
   private static final int KILLED = 137;
