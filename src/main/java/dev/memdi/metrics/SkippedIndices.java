@@ -30,6 +30,9 @@ record SkippedIndices(long knownAfter, long usedBefore, List<Entry> skips) {
   }
 
   SkippedIndices after(StepResult step) {
+    if (step.persist().isEmpty()) {
+      return this; // as after most steps
+    }
     SkippedIndices known = this;
     for (DurableChange change : step.persist()) {
       if (change instanceof DurableChange.EntriesAppended(List<Entry> entries)) {

@@ -53,7 +53,11 @@ final class DiskCatchUp {
       readings.clear();
       return;
     }
-    readings.keySet().retainAll(leader.peers().keySet());
+    if (!readings.isEmpty()) {
+      readings.keySet().retainAll(leader.peers().keySet());
+    } else if (leader.onDiskAfter() >= core.log().baseIndex()) {
+      return; // the heap has all that the disk has
+    }
     leader
         .peers()
         .forEach((id, member) -> {

@@ -241,6 +241,9 @@ public final class WriteAhead {
 
   /** The size of the changes that were not sent to the log yet, in bytes. */
   long waitingBytes() {
+    if (waiting.isEmpty()) {
+      return 0; // as after most steps
+    }
     long bytes = 0;
     for (Open open : waiting) {
       bytes += open.bytes;

@@ -40,8 +40,14 @@ public record Configuration(List<Member> members, SortedSet<NodeId> barred) {
     return member(id).isPresent();
   }
 
+  /** Uses no iterator, since a leader asks several times for each write. */
   public boolean isVoter(NodeId id) {
-    return member(id).map(Member::voter).orElse(false);
+    for (int i = 0; i < members.size(); i++) {
+      if (members.get(i).id().equals(id)) {
+        return members.get(i).voter();
+      }
+    }
+    return false;
   }
 
   public List<Member> voters() {
@@ -50,10 +56,8 @@ public record Configuration(List<Member> members, SortedSet<NodeId> barred) {
 
   public int voterCount() {
     int voters = 0;
-    for (Member member : members) {
-      if (member.voter()) {
-        voters++;
-      }
+    for (int i = 0; i < members.size(); i++) {
+      voters += members.get(i).voter() ? 1 : 0;
     }
     return voters;
   }
@@ -108,10 +112,10 @@ public record Configuration(List<Member> members, SortedSet<NodeId> barred) {
    */
   public long majorityHas(ToLongFunction<NodeId> reached) {
     long[] values = new long[voterCount()];
-    int i = 0;
-    for (Member member : members) {
-      if (member.voter()) {
-        values[i++] = reached.applyAsLong(member.id());
+    int voter = 0;
+    for (int i = 0; i < members.size(); i++) {
+      if (members.get(i).voter()) {
+        values[voter++] = reached.applyAsLong(members.get(i).id());
       }
     }
     if (values.length == 0) {
