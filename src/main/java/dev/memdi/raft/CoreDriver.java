@@ -127,7 +127,9 @@ final class CoreDriver {
     Runnable unreadable =
         () ->
             logger.warn("{}: can't read the log for a replica that lags", Keyspaces.nameOf(shard));
-    this.catchUp = log.map(writer -> new DiskCatchUp(writer.written(), thread, unreadable));
+    this.catchUp =
+        log.map(writer ->
+            new DiskCatchUp(writer.written(), thread, retention.lags()::isSick, unreadable));
     this.readers = new LogReaders(lineage);
     this.turns =
         new TurnClaimant(

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  * holds one page for each such member.
  */
 final class DiskCatchUp {
-  /** After this many election timeouts without its page, a member gets a snapshot. */
+  /**
+   * After this many election timeouts without its page, a member gets a snapshot. A sick leader
+   * waits half a timeout: its disk may hang, and then no write commits without that member.
+   */
   private static final int PATIENCE = 10;
 
   private static final class Reading {
@@ -33,6 +37,7 @@ final class DiskCatchUp {
 
   private final WrittenLog written;
   private final Executor thread;
+  private final Predicate<NodeId> isSick;
   private final Runnable failed;
   private final Map<NodeId, Reading> readings = new HashMap<>();
   private long term; // of the readings
@@ -40,7 +45,8 @@ final class DiskCatchUp {
   /**
    * @param thread runs tasks on the thread that calls this object, and then {@link #send}
    */
-  DiskCatchUp(WrittenLog written, Executor thread, Runnable failed) {
+  DiskCatchUp(WrittenLog written, Executor thread, Predicate<NodeId> isSick, Runnable failed) {
+    this.isSick = isSick;
     this.written = written;
     this.thread = thread;
     this.failed = failed;
@@ -82,7 +88,7 @@ final class DiskCatchUp {
         readings.remove(id); // so at most two pages are in flight
         send(core, id, member, now, step);
       }
-    } else if (now - reading.since > PATIENCE * core.parameters().quorumNanos()) {
+    } else if (now - reading.since > patience(core)) {
       giveUp();
     } else if (!reading.isRequested) {
       reading.isRequested =
@@ -92,6 +98,11 @@ final class DiskCatchUp {
                   thread.execute(
                       () -> read.ifPresentOrElse(it -> reading.page = it, this::giveUp)));
     }
+  }
+
+  private long patience(RaftCore core) {
+    long timeout = core.parameters().quorumNanos();
+    return isSick.test(core.self()) ? timeout / 2 : PATIENCE * timeout;
   }
 
   private void giveUp() {
