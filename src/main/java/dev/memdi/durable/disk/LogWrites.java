@@ -18,11 +18,20 @@ public final class LogWrites implements Extension {
 
   /** Is called by the threads that write, so it must not block. */
   public interface Observer {
-    default Write begin() {
+    Write begin();
+
+    void wrote(long bytes);
+  }
+
+  /** For a journal without a node. */
+  private static final class Unobserved implements Observer {
+    @Override
+    public Write begin() {
       return _ -> {};
     }
 
-    default void wrote(long bytes) {}
+    @Override
+    public void wrote(long bytes) {}
   }
 
   /** A write that has begun. */
@@ -52,7 +61,7 @@ public final class LogWrites implements Extension {
     }
   }
 
-  private volatile Observer observer = new Observer() {};
+  private volatile Observer observer = new Unobserved();
 
   public static LogWrites of(ActorSystem system) {
     return ID.get(system);
