@@ -41,6 +41,14 @@ public interface CollectionView {
   void changed(Cause cause);
 
   /**
+   * Runs puts into a new collection. Those in ascending order of part and name are written leaf by
+   * leaf. From its first put on, {@code puts} must neither read nor remove any element.
+   */
+  default void fill(Runnable puts) {
+    puts.run();
+  }
+
+  /**
    * Visits names as parts of an array, which it must neither change nor keep. The value follows to
    * the end of the array.
    */

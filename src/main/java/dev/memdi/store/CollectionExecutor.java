@@ -184,14 +184,10 @@ record CollectionExecutor(WriteTransaction transaction, LongUnaryOperator deadli
       byte[] next = page.isEmpty() ? source : OrderedCells.after(page.getLast().key().array());
       page.clear();
       cells.scan(next, OrderedCells.behind(source), it -> page.add(it) && page.size() < PAGE);
-      for (StoredValue element : page) {
-        int part = Elements.partOf(element);
-        if (shift == 0 || !from.hasFieldDeadlines() || part == Elements.MAIN) {
-          target.put(part, Elements.nameOf(element), element.value());
-        } else if (part == FieldDeadlines.BY_FIELD) {
-          target.setDeadline(
-              Elements.nameOf(element), FieldDeadlines.decode(element.value()) + shift);
-        }
+      if (shift == 0 || !from.hasFieldDeadlines()) {
+        transaction.elements().fill(() -> page.forEach(target::put));
+      } else {
+        page.forEach(element -> target.putShifted(element, shift));
       }
     } while (page.size() == PAGE);
     target.timed = from.hasFieldDeadlines();
@@ -314,6 +310,20 @@ record CollectionExecutor(WriteTransaction transaction, LongUnaryOperator deadli
       }
       byte[] place = Elements.key(number, part, name);
       return transaction.elements().put(transaction.size(), place, value) == null;
+    }
+
+    /** Copies an element of another collection. */
+    void put(StoredValue element) {
+      put(Elements.partOf(element), Elements.nameOf(element), element.value());
+    }
+
+    /** The same for a hash whose deadlines move. */
+    void putShifted(StoredValue element, long shift) {
+      if (Elements.partOf(element) == Elements.MAIN) {
+        put(element);
+      } else if (Elements.partOf(element) == FieldDeadlines.BY_FIELD) {
+        setDeadline(Elements.nameOf(element), FieldDeadlines.decode(element.value()) + shift);
+      }
     }
 
     void setDeadline(Bytes name, long deadline) {

@@ -127,6 +127,11 @@ final class CommandCollection implements CollectionView {
     }
   }
 
+  @Override
+  public void fill(Runnable puts) {
+    keys.transaction().elements().fill(puts);
+  }
+
   private boolean isEmpty() {
     return timed
         ? new FieldExpiry(keys.transaction(), number).isEmpty()

@@ -261,7 +261,7 @@ public final class BPlusTree implements RankedCells {
   }
 
   /** Null if the last leaf is empty. A higher key may then belong into an earlier leaf. */
-  private byte @Nullable [] lastCell() {
+  byte @Nullable [] lastCell() {
     if (lastCell == null) {
       TreeNode node = root;
       while (node instanceof InnerNode inner) {
@@ -271,6 +271,24 @@ public final class BPlusTree implements RankedCells {
           node instanceof PackedLeaf leaf && leaf.size > 0 ? leaf.cellAt(leaf.size - 1) : null;
     }
     return lastCell;
+  }
+
+  /** For a {@link LeafFiller}, which then calls {@link #lastLeafGrew}. */
+  PackedLeaf ownLastLeaf() {
+    root = root.ownedBy(owner);
+    TreeNode node = root;
+    while (node instanceof InnerNode inner) {
+      node = inner.ownChild(inner.size);
+    }
+    return (PackedLeaf) node;
+  }
+
+  void lastLeafGrew(long count, long weight) {
+    for (TreeNode node = root; node instanceof InnerNode inner; node = inner.child(inner.size)) {
+      inner.lastChildGrew(count, weight);
+    }
+    recent = null;
+    lastCell = null;
   }
 
   private TreeNode rootWithSpaceFor(StoredValue stored) {

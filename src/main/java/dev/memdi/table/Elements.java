@@ -156,6 +156,11 @@ public abstract class Elements {
     return null;
   }
 
+  /** For the elements of a new collection; null if these elements are in no packed tree. */
+  public @Nullable LeafFiller filler() {
+    return null;
+  }
+
   /** Removes all elements of a collection. */
   public abstract void removeAll(long number);
 

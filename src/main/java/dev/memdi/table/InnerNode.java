@@ -109,8 +109,12 @@ final class InnerNode extends CellNode {
       child = child(size);
     }
     child.putLast(cell, previous);
-    weight += BPlusTree.weight(cell);
-    addToCount(size, 1);
+    lastChildGrew(1, BPlusTree.weight(cell));
+  }
+
+  void lastChildGrew(long entries, long theirWeight) {
+    weight += theirWeight;
+    addToCount(size, entries);
   }
 
   @Override
@@ -345,7 +349,7 @@ final class InnerNode extends CellNode {
     return at < 0 ? -1 - at : at + 1;
   }
 
-  private TreeNode ownChild(int at) {
+  TreeNode ownChild(int at) {
     TreeNode child = child(at);
     if (!child.isOwnedBy(owner)) { // a needless store would cost a write barrier of the collector
       child = child.copyFor(owner);

@@ -256,6 +256,11 @@ public final class MemoryTable extends Table {
     }
 
     @Override
+    public LeafFiller filler() {
+      return new LeafFiller(elementTree, this::recordChange);
+    }
+
+    @Override
     public Runnable mark() {
       BPlusTree.View before = elementTree.view();
       return () -> elementTree.restore(before);

@@ -297,6 +297,32 @@ final class PackedLeaf extends TreeNode {
     put(between(position(used, size), shared, 0), key, cell);
   }
 
+  /** Adds a small entry that shares {@code common} bytes with the last one. Returns its weight. */
+  int addLast(byte[] key, int common, byte[] value) {
+    int shared = common;
+    if (size - index(groups[groups.length - 1]) >= MAX_IN_GROUP) {
+      groups = Arrays.copyOf(groups, groups.length + 1);
+      groups[groups.length - 1] = position(used, size);
+      shared = 0;
+    }
+    int header = PackedHeader.of(0, shared, key.length - shared, value.length);
+    int end = used + length(header);
+    if (end > data.length) {
+      data = Arrays.copyOf(data, Math.max(end, Math.min(8 * end, FULL_BYTES + SPARE)));
+    }
+    PackedHeader.write(header, data, used);
+    System.arraycopy(key, shared, data, used + width(header), key.length - shared);
+    System.arraycopy(value, 0, data, end - value.length, value.length);
+    if (large != null && size == large.length) {
+      large = Arrays.copyOf(large, 2 * size);
+    }
+    used = end;
+    lastAdded = size++;
+    int added = BPlusTree.OVERHEAD + key.length + value.length;
+    weight += added;
+    return added;
+  }
+
   private static int headerFor(byte[] key, byte[] cell, int shared) {
     int value = cell.length - Cell.valueAt(cell);
     if (key.length <= MAX_LENGTH && value <= MAX_LENGTH) {

@@ -28,6 +28,7 @@ class PackedTreePropertyTest {
   private int kind;
   private int longestValue;
   private long pushed;
+  private int fills;
 
   @Property(tries = 60, shrinking = ShrinkingMode.OFF)
   void behavesAsATreeMap(@ForAll long seed) {
@@ -35,6 +36,7 @@ class PackedTreePropertyTest {
     kind = random.nextInt(KINDS_OF_KEYS + 1);
     longestValue = List.of(0, 3, 40, 300, 3000).get(random.nextInt(5));
     pushed = 0;
+    fills = 0;
     BPlusTree tree = BPlusTree.packed();
     TreeMap<Bytes, StoredValue> model = new TreeMap<>();
     List<Map.Entry<BPlusTree.View, TreeMap<Bytes, StoredValue>>> views = new ArrayList<>();
@@ -55,6 +57,9 @@ class PackedTreePropertyTest {
       } else {
         Bytes gone = Objects.requireNonNullElse(step % 4 > 0 ? model.floorKey(key) : key, key);
         same(tree.remove(gone.array()), model.remove(gone));
+      }
+      if (random.nextInt(steps) < 6) {
+        fill(tree, model);
       }
       same(tree.get(key.array()), model.get(key));
       checkEnds(tree, prefix, model);
@@ -79,6 +84,27 @@ class PackedTreePropertyTest {
     same(tree.count(new byte[0]), (long) middle.size());
     middle.forEach((key, stored) -> same(built.remove(key.array()), stored));
     check(built.view(), new TreeMap<>());
+  }
+
+  /** Adds keys above all others, most of them in order. */
+  private void fill(BPlusTree tree, TreeMap<Bytes, StoredValue> model) {
+    Bytes above = Bytes.wrap(new byte[] {-1, -1, (byte) ++fills});
+    List<Bytes> keys = new ArrayList<>();
+    for (int i = random.nextInt(400); i > 0; i--) {
+      keys.add(above.concat(key()));
+    }
+    keys.sort(null);
+    LeafFiller filler = new LeafFiller(tree, _ -> {});
+    for (Bytes next : keys) {
+      Bytes key = random.nextInt(100) == 0 ? keys.get(random.nextInt(keys.size() / 4 + 1)) : next;
+      Bytes value = Bytes.wrap(bytes(random.nextInt(longestValue + 1), 256));
+      StoredValue stored = StoredValue.of(key, value, 0, StoredValue.NO_DEADLINE);
+      long weight = filler.add(key.array(), value);
+      same(weight == 0 ? tree.put(stored) : null, model.put(key, stored));
+      same(weight == 0 || weight == BPlusTree.weight(stored.cell()), true);
+    }
+    filler.finish();
+    keys.forEach(key -> same(tree.get(key.array()), model.get(key)));
   }
 
   private static void checkEnds(BPlusTree tree, Bytes prefix, TreeMap<Bytes, StoredValue> model) {

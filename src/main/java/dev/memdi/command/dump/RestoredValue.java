@@ -83,10 +83,13 @@ final class RestoredValue implements RdbListener {
       }
       case Piece.Items(var values) -> {
         values.forEach(value -> keys.checkLength(key, value.length()));
-        new ListView(as(CollectionType.LIST)).push(false, values);
+        CollectionView list = as(CollectionType.LIST);
+        list.fill(() -> new ListView(list).push(false, values));
       }
-      case Piece.Members(var members) ->
-          members.forEach(member -> put(as(CollectionType.SET), member, Bytes.EMPTY));
+      case Piece.Members(var members) -> {
+        CollectionView set = as(CollectionType.SET);
+        set.fill(() -> members.forEach(member -> put(set, member, Bytes.EMPTY)));
+      }
       case Piece.Scores(var scores) -> {
         SortedSetView set = new SortedSetView(as(CollectionType.SORTED_SET));
         for (Piece.Score each : scores) {
@@ -129,6 +132,10 @@ final class RestoredValue implements RdbListener {
 
   private void add(List<Piece.Field> fields) {
     CollectionView hash = as(CollectionType.HASH);
+    if (fields.stream().allMatch(field -> field.expiresAt() == RdbKey.NEVER)) {
+      hash.fill(() -> fields.forEach(field -> put(hash, field.name(), field.value())));
+      return;
+    }
     long fromUnix = keys.shardTimeAt(in.epochMillis()) - in.epochMillis();
     for (Piece.Field field : fields) {
       if (field.expiresAt() == RdbKey.NEVER) {

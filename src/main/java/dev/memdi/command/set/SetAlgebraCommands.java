@@ -67,7 +67,7 @@ public final class SetAlgebraCommands {
           List<Bytes> members = algebra.of(sets(in, keys, 2, in.size()));
           CollectionView target = keys.replacement(in.key(1), CollectionType.SET);
           Part stored = target.part(0);
-          members.forEach(member -> stored.put(member, Bytes.EMPTY));
+          target.fill(() -> members.forEach(member -> stored.put(member, Bytes.EMPTY)));
           target.changed(cause);
           return ReplyValue.integer(members.size());
         };

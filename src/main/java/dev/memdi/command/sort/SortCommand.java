@@ -133,8 +133,8 @@ public final class SortCommand implements DataCommand.ReadsByPattern {
         database,
         keys,
         value -> values.add(value == null ? Bytes.EMPTY : value));
-    ListView target = new ListView(keys.replacement(in.key(options.store), CollectionType.LIST));
-    target.push(false, values);
+    CollectionView target = keys.replacement(in.key(options.store), CollectionType.LIST);
+    target.fill(() -> new ListView(target).push(false, values));
     target.changed(Cause.SORTSTORE);
     return ReplyValue.integer(values.size());
   }

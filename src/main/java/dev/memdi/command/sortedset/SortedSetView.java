@@ -68,8 +68,8 @@ public final class SortedSetView {
    * @param maySort false for a call of an old log, whose work depends on the order
    */
   public boolean fill(List<Scored> members, boolean maySort) {
-    boolean areDistinct = true;
     if (!maySort || members.size() <= SMALL_SIZE) {
+      boolean areDistinct = true;
       for (Scored each : members) {
         areDistinct &= Double.isNaN(put(each.member(), each.score()));
       }
@@ -77,13 +77,16 @@ public final class SortedSetView {
     }
     ScoredList all = ScoredList.of(members);
     int[] order = all.byName();
-    for (Scored each : all.in(order)) {
-      areDistinct &= byName.put(each.member(), Scores.encode(each.score())) == null;
-    }
-    for (Scored each : all.in(all.byScore(order))) {
-      byScore.put(name(each, false), Bytes.EMPTY);
-    }
-    return areDistinct;
+    boolean[] areDistinct = {true};
+    collection.fill(() -> {
+      for (Scored each : all.in(order)) {
+        areDistinct[0] &= byName.put(each.member(), Scores.encode(each.score())) == null;
+      }
+      for (Scored each : all.in(all.byScore(order))) {
+        byScore.put(name(each, false), Bytes.EMPTY);
+      }
+    });
+    return areDistinct[0];
   }
 
   public boolean exists() {

@@ -6,6 +6,7 @@ import dev.memdi.api.Key;
 import dev.memdi.store.transaction.ShardEffects.ElementWrite;
 import dev.memdi.table.BPlusTree;
 import dev.memdi.table.Elements;
+import dev.memdi.table.LeafFiller;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
@@ -166,6 +167,11 @@ final class MergedElements extends Elements implements OrderedCells {
             created.remove(notedAfterRange.removeLast());
           }
         });
+  }
+
+  @Override
+  public @Nullable LeafFiller filler() {
+    return created.filler();
   }
 
   /** A shard removes the elements by itself, when it applies the removal of their key. */
