@@ -5,6 +5,7 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Element;
+import dev.memdi.api.ElementSlice;
 import dev.memdi.api.Key;
 import java.util.List;
 import java.util.Optional;
@@ -100,12 +101,11 @@ public final class ArgumentTrial extends NoKeys {
     }
 
     @Override
-    public void scan(
-        @Nullable Bytes from, @Nullable Bytes to, boolean backward, Predicate<Element> visitor) {}
-
-    @Override
-    public void scanNames(
-        @Nullable Bytes from, @Nullable Bytes to, boolean backward, NameVisitor visitor) {}
+    public void walk(
+        @Nullable Bytes from,
+        @Nullable Bytes to,
+        boolean backward,
+        Predicate<ElementSlice> visitor) {}
 
     @Override
     public List<Element> sample(long seed, long count, boolean distinct) {

@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.Element;
 import dev.memdi.api.ElementEdit;
+import dev.memdi.api.ElementSlice;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
@@ -49,14 +50,6 @@ public interface CollectionView {
   }
 
   /**
-   * Visits names as parts of an array, which it must neither change nor keep. The value follows to
-   * the end of the array.
-   */
-  interface NameVisitor {
-    boolean visit(byte[] array, int from, int to);
-  }
-
-  /**
    * Elements by name. A range is from {@code from} on and before {@code to}; null is the end of the
    * part.
    */
@@ -72,11 +65,17 @@ public interface CollectionView {
     Element at(long rank);
 
     /** Visits a range until the visitor returns false. The visitor must change no element. */
-    void scan(
-        @Nullable Bytes from, @Nullable Bytes to, boolean backward, Predicate<Element> visitor);
+    void walk(
+        @Nullable Bytes from,
+        @Nullable Bytes to,
+        boolean backward,
+        Predicate<ElementSlice> visitor);
 
-    /** Like {@link #scan}, without copies of the elements. */
-    void scanNames(@Nullable Bytes from, @Nullable Bytes to, boolean backward, NameVisitor visitor);
+    /** Like {@link #walk}, with a copy of each element. */
+    default void scan(
+        @Nullable Bytes from, @Nullable Bytes to, boolean backward, Predicate<Element> visitor) {
+      walk(from, to, backward, each -> visitor.test(each.element()));
+    }
 
     /** Random elements, which depend on the seed alone. */
     List<Element> sample(long seed, long count, boolean distinct);

@@ -5,6 +5,7 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
 import dev.memdi.api.ElementQuery;
+import dev.memdi.api.ElementSlice;
 import dev.memdi.api.Key;
 import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.Refusal;
@@ -13,8 +14,6 @@ import dev.memdi.api.SizeEstimate;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.store.history.Causes;
-import dev.memdi.table.BPlusTree;
-import dev.memdi.table.Cell;
 import dev.memdi.table.ElementReader;
 import dev.memdi.table.Elements;
 import dev.memdi.table.FieldDeadlines;
@@ -185,9 +184,23 @@ final class CommandCollection implements CollectionView {
     }
 
     @Override
-    public void scan(
-        @Nullable Bytes from, @Nullable Bytes to, boolean backward, Predicate<Element> visitor) {
-      scanCells(from, to, backward, stored -> visitor.test(element(stored)));
+    public void walk(
+        @Nullable Bytes from,
+        @Nullable Bytes to,
+        boolean backward,
+        Predicate<ElementSlice> visitor) {
+      keys.spend(1);
+      if (!isNothing(from, to)) {
+        scannable()
+            .walk(
+                first(from),
+                end(to),
+                backward,
+                each -> {
+                  keys.spendOnElement(each.length());
+                  return visitor.test(each);
+                });
+      }
     }
 
     @Override
@@ -199,33 +212,6 @@ final class CommandCollection implements CollectionView {
       }
       keys.spendOn(stored.cell().length - Elements.nameAt(stored));
       return Elements.nameOf(stored);
-    }
-
-    @Override
-    public void scanNames(
-        @Nullable Bytes from, @Nullable Bytes to, boolean backward, NameVisitor visitor) {
-      scanCells(
-          from,
-          to,
-          backward,
-          stored -> {
-            int nameAt = Elements.nameAt(stored);
-            keys.spendOnElement(stored.cell().length - nameAt);
-            return visitor.visit(stored.cell(), nameAt, Cell.valueAt(stored.cell()));
-          });
-    }
-
-    private void scanCells(
-        @Nullable Bytes from, @Nullable Bytes to, boolean backward, BPlusTree.Visitor each) {
-      keys.spend(1);
-      if (isNothing(from, to)) {
-        return;
-      }
-      if (backward) {
-        scannable().scanBackward(first(from), end(to), each);
-      } else {
-        scannable().scan(first(from), end(to), each);
-      }
     }
 
     @Override

@@ -1,6 +1,8 @@
 package dev.memdi.table;
 
+import dev.memdi.api.ElementSlice;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,6 +90,12 @@ public final class BPlusTree implements RankedCells {
     @Override
     public void scanBackward(byte[] from, byte @Nullable [] to, Visitor visitor) {
       root.scanBackward(to, notBefore(from, visitor));
+    }
+
+    @Override
+    public void walk(
+        byte[] from, byte @Nullable [] to, boolean backward, Predicate<ElementSlice> visitor) {
+      ElementWalk.run(root, from, to, backward, visitor);
     }
 
     @Override
@@ -369,6 +377,12 @@ public final class BPlusTree implements RankedCells {
   @Override
   public void scanBackward(byte[] from, byte @Nullable [] to, Visitor visitor) {
     root.scanBackward(to, notBefore(from, visitor));
+  }
+
+  @Override
+  public void walk(
+      byte[] from, byte @Nullable [] to, boolean backward, Predicate<ElementSlice> visitor) {
+    ElementWalk.run(root, from, to, backward, visitor);
   }
 
   @Override

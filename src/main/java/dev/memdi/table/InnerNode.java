@@ -344,7 +344,7 @@ final class InnerNode extends CellNode {
   }
 
   /** The child that a key belongs to. */
-  private int childOf(byte[] key) {
+  int childOf(byte[] key) {
     int at = locate(key);
     return at < 0 ? -1 - at : at + 1;
   }

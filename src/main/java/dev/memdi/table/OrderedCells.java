@@ -1,8 +1,10 @@
 package dev.memdi.table;
 
+import dev.memdi.api.ElementSlice;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Entries in the order of their keys. The methods that take a prefix scan, unless overridden. */
@@ -21,6 +23,18 @@ public interface OrderedCells {
     List<StoredValue> all = new ArrayList<>();
     scan(from, to, all::add);
     var _ = all.reversed().stream().allMatch(visitor::visit);
+  }
+
+  /** Like {@link #scan} or {@link #scanBackward} for {@link Elements}, without copying them. */
+  default void walk(
+      byte[] from, byte @Nullable [] to, boolean backward, Predicate<ElementSlice> visitor) {
+    ElementSlice slice = new ElementSlice();
+    BPlusTree.Visitor each = stored -> visitor.test(ElementWalk.of(slice, stored.cell()));
+    if (backward) {
+      scanBackward(from, to, each);
+    } else {
+      scan(from, to, each);
+    }
   }
 
   /** The first or the last entry with the prefix; null if there is none. */

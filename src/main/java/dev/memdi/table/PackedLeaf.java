@@ -515,6 +515,68 @@ final class PackedLeaf extends TreeNode {
     return true;
   }
 
+  /** Visits the entries from a key on, or all. The walk's key begins as that key. */
+  boolean walk(byte @Nullable [] from, ElementWalk walk) {
+    for (int at = from == null ? 0 : (int) search(from); index(at) < size; ) {
+      int header = header(at);
+      setKey(at, header, MAX_LENGTH, walk);
+      if (!visit(at, header, shared(header), walk)) {
+        return false;
+      }
+      at = next(at, header);
+    }
+    return true;
+  }
+
+  /** Visits the entries below a key, or all, in descending order. */
+  boolean walkBackward(byte @Nullable [] to, ElementWalk walk) {
+    for (int end = to == null ? size : index((int) search(to)); end > 0; ) {
+      int at = groups[groupOf(end - 1)];
+      int[] positions = new int[end - index(at)];
+      for (int i = 0; i < positions.length; at = next(at, header(at))) {
+        positions[i++] = at;
+      }
+      int known = 0; // the bytes that the key shares with the one that was visited before
+      for (int i = positions.length - 1; i >= 0; i--) {
+        int missing = MAX_LENGTH; // the key is complete from here on
+        for (int source = i; source == i || missing > known; source--) {
+          int header = header(positions[source]);
+          if (source == i || shared(header) < missing) {
+            setKey(positions[source], header, missing, walk);
+            missing = shared(header);
+          }
+        }
+        int header = header(positions[i]);
+        if (!visit(positions[i], header, known, walk)) {
+          return false;
+        }
+        known = shared(header);
+      }
+      end -= positions.length;
+    }
+    return true;
+  }
+
+  /** Gives the walk the bytes of an entry's key that follow its shared prefix, up to a length. */
+  private void setKey(int position, int header, int length, ElementWalk walk) {
+    if (has(header, KEY_IN_CELL)) {
+      byte[] cell = large(position);
+      walk.setKey(0, cell, Cell.keyAt(cell), Math.min(length, Cell.keyLength(cell)));
+    } else {
+      int count = Math.min(length - shared(header), suffix(header));
+      walk.setKey(shared(header), data, offset(position) + width(header), count);
+    }
+  }
+
+  private boolean visit(int position, int header, int shared, ElementWalk walk) {
+    if (has(header, IN_CELL)) {
+      return walk.visit(StoredValue.at(large(position)));
+    }
+    int valueAt = offset(position) + width(header) + suffix(header);
+    return walk.visit(
+        shared, shared(header) + suffix(header), data, valueAt, valueAt + value(header));
+  }
+
   @Override
   long rank(byte[] key) {
     return index((int) search(key));

@@ -123,6 +123,7 @@ class PackedTreePropertyTest {
     assertThat(view.count()).isEqualTo(all.size());
     scans(all, visitor -> view.scan(visitor));
     scans(all.reversed(), visitor -> view.scanBackward(new byte[0], null, visitor));
+    walks(view, Bytes.EMPTY, null, all);
     long weight = 0;
     for (int rank = 0; rank < all.size(); rank++) {
       StoredValue stored = all.get(rank);
@@ -143,6 +144,7 @@ class PackedTreePropertyTest {
       scans(
           range.reversed().values(),
           visitor -> view.scanBackward(from.array(), to.array(), visitor));
+      walks(view, from, to.array(), List.copyOf(range.values()));
       same(view.rank(to.array()) - view.rank(from.array()), (long) range.size());
       List<StoredValue> next = new ArrayList<>();
       view.scan(from.array(), false, stored -> next.add(stored) && next.size() < 3);
@@ -154,6 +156,24 @@ class PackedTreePropertyTest {
     List<StoredValue> found = new ArrayList<>();
     scan.accept(found::add);
     same(found, List.copyOf(expected));
+  }
+
+  private static void walks(
+      BPlusTree.View view, Bytes from, byte @Nullable [] to, List<StoredValue> range) {
+    for (boolean backward : new boolean[] {false, true}) {
+      List<StoredValue> found = new ArrayList<>();
+      view.walk(
+          from.array(),
+          to,
+          backward,
+          each -> {
+            // The whole key, since some have no prefix of an element.
+            Bytes key =
+                Bytes.copyOf(each.nameArray(), each.nameFrom() - Elements.PREFIX, each.nameTo());
+            return found.add(StoredValue.of(key, each.value(), 0, StoredValue.NO_DEADLINE));
+          });
+      same(found, backward ? range.reversed() : range);
+    }
   }
 
   /** Faster than an assertion of AssertJ, which matters in these loops. */

@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
+import dev.memdi.api.ElementSlice;
 import dev.memdi.api.Key;
 import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.PackedList;
@@ -12,7 +13,6 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
 import dev.memdi.rdb.Piece;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -118,16 +118,15 @@ public final class ListView {
 
   /** Visits the elements from one end until the visitor returns false. Only matches take memory. */
   void search(Keys keys, Bytes value, boolean backward, Predicate<@Nullable Element> matchOrNull) {
-    byte[] wanted = value.array();
-    CollectionView.NameVisitor compare =
-        (array, from, to) -> {
-          if (!Arrays.equals(array, to, array.length, wanted, 0, wanted.length)) {
+    Predicate<ElementSlice> compare =
+        each -> {
+          if (!each.hasValue(value)) {
             return matchOrNull.test(null);
           }
           keys.hold(1, BYTES_PER_MATCH);
-          return matchOrNull.test(new Element(Bytes.copyOf(array, from, to), value));
+          return matchOrNull.test(new Element(each.name(), value));
         };
-    keys.skim(() -> values.scanNames(null, null, backward, compare));
+    keys.skim(() -> values.walk(null, null, backward, compare));
   }
 
   /**

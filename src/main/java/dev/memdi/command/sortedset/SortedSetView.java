@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
+import dev.memdi.api.ElementSlice;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CollectionView;
@@ -180,13 +181,18 @@ public final class SortedSetView {
           each -> skipped[0]++ < offset || (found.add(scored(each, true)) && found.size() < limit));
       return found;
     }
-    CollectionView.NameVisitor visitor =
-        (array, from, to) ->
-            skipped[0]++ < offset || (found.add(scored(array, from, to)) && found.size() < limit);
-    byScore.scanNames(range.from(), range.to(), reverse, visitor);
+    Predicate<ElementSlice> visitor =
+        each ->
+            skipped[0]++ < offset
+                || (found.add(scored(each.nameArray(), each.nameFrom(), each.nameTo()))
+                    && found.size() < limit);
+    byScore.walk(range.from(), range.to(), reverse, visitor);
     isLarge |= skipped[0] > 0;
     scanIfSmall(
-        range, reverse, each -> visitor.visit(each.name().array(), 0, each.name().length()));
+        range,
+        reverse,
+        each ->
+            visitor.test(new ElementSlice().setName(each.name().array(), 0, each.name().length())));
     return found;
   }
 

@@ -2,6 +2,7 @@ package dev.memdi.store.transaction;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
+import dev.memdi.api.ElementSlice;
 import dev.memdi.api.Key;
 import dev.memdi.store.transaction.ShardEffects.ElementWrite;
 import dev.memdi.table.BPlusTree;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -202,6 +204,13 @@ final class MergedElements extends Elements implements OrderedCells {
   public void scanBackward(byte[] from, byte @Nullable [] to, BPlusTree.Visitor visitor) {
     Origin origin = origin(from);
     origin.cells().scanBackward(origin.key(from), origin.end(from, to), merging(visitor, from));
+  }
+
+  @Override
+  public void walk(
+      byte[] from, byte @Nullable [] to, boolean backward, Predicate<ElementSlice> visitor) {
+    Origin origin = origin(from);
+    origin.cells().walk(origin.key(from), origin.end(from, to), backward, visitor);
   }
 
   @Override
