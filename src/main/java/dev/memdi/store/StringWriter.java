@@ -147,7 +147,8 @@ final class StringWriter {
       for (int from = 0, to; from < bytes.length(); from = to) {
         int offset = (patch.offset() + from) % pieces.pieceBytes();
         to = from + Math.min(pieces.pieceBytes() - offset, bytes.length() - from);
-        patch(pieces.keyAt(patch.offset() + from), offset, Bytes.copyOf(bytes.array(), from, to));
+        Bytes part = to - from == bytes.length() ? bytes : Bytes.copyOf(bytes.array(), from, to);
+        patch(pieces.keyAt(patch.offset() + from), offset, part);
       }
       transaction.memory().wrote(bytes.length());
     }

@@ -343,6 +343,11 @@ final class InnerNode extends CellNode {
     recount();
   }
 
+  /** The child that a key belongs to, which the owner may change. */
+  TreeNode ownChildOf(byte[] key) {
+    return ownChild(childOf(key));
+  }
+
   /** The child that a key belongs to. */
   int childOf(byte[] key) {
     int at = locate(key);

@@ -243,6 +243,16 @@ public final class MemoryTable extends Table {
     }
 
     @Override
+    public Patched patch(byte[] key, int offset, Bytes bytes) {
+      byte[] replaced = elementTree.overwrite(key, offset, bytes.array());
+      if (replaced == null) {
+        return super.patch(key, offset, bytes);
+      }
+      recordChange(key);
+      return new Patched(Bytes.wrap(replaced), 0, false);
+    }
+
+    @Override
     public Removed removeRange(byte[] from, byte[] to) {
       long count = elementTree.rank(to) - elementTree.rank(from);
       if (count <= CellNode.CAPACITY) {

@@ -13,6 +13,7 @@ import static dev.memdi.table.PackedHeader.width;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,7 @@ final class PackedLeaf extends TreeNode {
   private int used;
   private int[] groups = {0}; // the position of each group's first entry
   private byte @Nullable [] @Nullable [] large; // cells by index; null if there are none
+  private @Nullable BitSet unshared; // the large cells that overwrite has copied for this leaf
   private int lastAdded = -1; // its index
   private long weight;
 
@@ -323,6 +325,29 @@ final class PackedLeaf extends TreeNode {
     return added;
   }
 
+  /** See {@link BPlusTree#overwrite}. Only for the owner. */
+  byte @Nullable [] overwrite(byte[] key, int offset, byte[] bytes) {
+    long found = search(key);
+    int position = (int) found;
+    if (found >= 0 || large == null || !has(header(position), IN_CELL)) {
+      return null;
+    }
+    byte[] cell = large(position);
+    int at = Cell.valueAt(cell) + offset;
+    if (bytes.length >= cell.length - at) {
+      return null;
+    }
+    unshared = unshared == null ? new BitSet() : unshared;
+    if (!unshared.get(index(position))) {
+      unshared.set(index(position));
+      cell = cell.clone();
+      large[index(position)] = cell;
+    }
+    byte[] replaced = Arrays.copyOfRange(cell, at, at + bytes.length);
+    System.arraycopy(bytes, 0, cell, at, bytes.length);
+    return replaced;
+  }
+
   private static int headerFor(byte[] key, byte[] cell, int shared) {
     int value = cell.length - Cell.valueAt(cell);
     if (key.length <= MAX_LENGTH && value <= MAX_LENGTH) {
@@ -336,6 +361,7 @@ final class PackedLeaf extends TreeNode {
   /** Writes an entry into a gap of its length. */
   private void write(int position, int header, byte[] key, byte[] cell) {
     int at = offset(position);
+    unshared = null;
     PackedHeader.write(header, data, at);
     int from = Cell.keyAt(cell) + shared(header);
     System.arraycopy(cell, from, data, at + width(header), suffix(header) + value(header));
@@ -454,6 +480,7 @@ final class PackedLeaf extends TreeNode {
     spliceBefore(offset(position), behind, 0, first - end, shared, lastKey);
     groups[0] = 0; // it may have been a later group
     if (large != null) {
+      unshared = null;
       System.arraycopy(large, end, large, first, size - end);
       Arrays.fill(large, size - (end - first), size, null);
     }
