@@ -56,6 +56,9 @@ public interface Keys {
   /** Like {@link #string}, without a copy. */
   @Nullable StringView stringView(Key key);
 
+  /** A view that counts as the copy of {@link #string}, however much of it is read. */
+  @Nullable StringView wholeString(Key key);
+
   /**
    * Changes parts of a string, which need not exist. It keeps its TTL.
    *

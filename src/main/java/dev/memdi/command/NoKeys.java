@@ -50,6 +50,11 @@ sealed class NoKeys implements Keys permits ArgumentTrial {
   }
 
   @Override
+  public @Nullable StringView wholeString(Key key) {
+    throw stop();
+  }
+
+  @Override
   public void editString(Key key, int length, List<StringView.Patch> patches, Cause cause) {
     throw stop();
   }

@@ -239,12 +239,18 @@ final class CommandKeys implements Keys {
 
   @Override
   public @Nullable Bytes string(Key key) {
+    StringView string = wholeString(key);
+    return string == null ? null : Bytes.wrap(string.read(0, string.length()));
+  }
+
+  @Override
+  public @Nullable StringView wholeString(Key key) {
     StoredValue stored = getString(key);
     if (stored == null) {
       return null;
     }
     spendOn(stored.stringLength());
-    return stored.string(elements);
+    return new StoredString(stored, elements, _ -> {});
   }
 
   private @Nullable StoredValue getString(Key key) {

@@ -261,9 +261,9 @@ public final class BPlusTree implements RankedCells {
   }
 
   /**
-   * Changes bytes before the last one of a large value, and returns the replaced ones. Null, without
-   * a change, if there is no such value. The cell is copied once after each {@link #view}, and then
-   * changed in place. So whoever keeps such cells must read them from a view.
+   * Changes bytes before the last one of a large value, and returns the replaced ones. Null,
+   * without a change, if there is no such value. The cell is copied once after each {@link #view},
+   * and then changed in place. So whoever keeps such cells must read them from a view.
    */
   byte @Nullable [] overwrite(byte[] key, int offset, byte[] bytes) {
     if (!root.isOwnedBy(owner)) {

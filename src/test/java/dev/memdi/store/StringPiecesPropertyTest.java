@@ -46,24 +46,26 @@ class StringPiecesPropertyTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void piecesBehaveAsOneArray(long seed) {
-    new Run(new Random(seed)).play();
+    new Run(new Random(seed), seed % 2 == 0 ? 16 : 300).play(); // large ones change in place
   }
 
   private static final class Run {
     final Random random;
+    final int pieceBytes;
     final StringShards shards;
     final Map<Long, Map<String, byte[]>> past = new HashMap<>(); // by revision
     Map<String, byte[]> model = new TreeMap<>();
 
-    Run(Random random) {
+    Run(Random random, int pieceBytes) {
+      this.pieceBytes = pieceBytes;
       this.random = random;
       this.shards = new StringShards(random);
     }
 
     void play() {
       TwinShards twins = shards.twins;
-      twins.memory.state.usePieces(16);
-      twins.layered.state.usePieces(16);
+      twins.memory.state.usePieces(pieceBytes);
+      twins.layered.state.usePieces(pieceBytes);
       for (int i = 1; i <= 120; i++) {
         write();
         if (i % 40 == 0) {
@@ -76,7 +78,7 @@ class StringPiecesPropertyTest {
           List<Bytes> onDisk = twins.flush();
           if (random.nextInt(4) == 0) {
             twins.restart(onDisk);
-            twins.layered.state.usePieces(16);
+            twins.layered.state.usePieces(pieceBytes);
           }
         }
       }
@@ -121,7 +123,7 @@ class StringPiecesPropertyTest {
       int at = random.nextInt(random.nextBoolean() ? old.length + 3 : 700);
       int bit = 8 * at + random.nextInt(8);
       byte[] bytes = bytes(1 + random.nextInt(40));
-      switch (random.nextInt(16)) {
+      switch (random.nextInt(18)) {
         case 0 -> {
           model.put(key, bytes(random.nextInt(900)));
           steps.add(step("set", key, model.get(key)));
@@ -149,6 +151,9 @@ class StringPiecesPropertyTest {
           return ReplyValue.array(
               List.of(setBits(key, bit, 20, value), setBits(key, bit + 15, 9, 5)));
         }
+        case 11 -> {
+          return combine(key, steps);
+        }
         default -> {
           return read(key, old, bit, steps);
         }
@@ -156,7 +161,7 @@ class StringPiecesPropertyTest {
     }
 
     ReplyValue read(String key, byte[] old, int bit, List<Step> steps) {
-      int last = bit + random.nextInt(400);
+      int last = bit + random.nextInt(random.nextBoolean() ? 40 : 4000);
       IntStream ones = IntStream.rangeClosed(bit, last).filter(at -> bit(old, at) == 1);
       switch (random.nextInt(5)) {
         case 0 -> {
@@ -172,8 +177,11 @@ class StringPiecesPropertyTest {
           return ReplyValue.integer(ones.count());
         }
         case 3 -> {
-          steps.add(step("bitpos", key, 1, bit, last, "bit"));
-          return ReplyValue.integer(ones.findFirst().orElse(-1));
+          int wanted = old.length == 0 ? 1 : random.nextInt(2);
+          steps.add(step("bitpos", key, wanted, bit, last, "bit"));
+          IntStream range = IntStream.range(bit, Math.min(last + 1, 8 * old.length));
+          return ReplyValue.integer(
+              range.filter(at -> bit(old, at) == wanted).findFirst().orElse(-1));
         }
         default -> {
           steps.add(step("getrange", key, bit / 8, last / 8));
@@ -181,6 +189,24 @@ class StringPiecesPropertyTest {
           return ReplyValue.bulk(Bytes.copyOf(old, Math.min(bit / 8, to), to));
         }
       }
+    }
+
+    ReplyValue combine(String key, List<Step> steps) {
+      List<String> names = List.of(name(), name(), name());
+      String operation = List.of("and", "or", "xor").get(random.nextInt(3));
+      steps.add(step("bitop", operation, key, names.get(0), names.get(1), names.get(2)));
+      List<byte[]> sources = names.stream().map(name -> model.getOrDefault(name, NONE)).toList();
+      byte[] result = new byte[sources.stream().mapToInt(bytes -> bytes.length).max().orElse(0)];
+      for (int at = 0; at < 8 * result.length; at++) {
+        int ones = bit(sources.get(0), at) + bit(sources.get(1), at) + bit(sources.get(2), at);
+        int bit =
+            operation.equals("and")
+                ? ones / 3
+                : operation.equals("or") ? Math.min(ones, 1) : ones % 2;
+        result[at / 8] |= (byte) (bit << (7 - at % 8));
+      }
+      model.compute(key, (_, _) -> result.length == 0 ? null : result);
+      return ReplyValue.integer(result.length);
     }
 
     ReplyValue move(String key, String other, List<Step> steps) {
@@ -225,12 +251,13 @@ class StringPiecesPropertyTest {
       return List.of("a", "b", "c").get(random.nextInt(3));
     }
 
-    /** Has runs of zeros, which pieces leave out. */
+    /** Has runs of zeros, which pieces leave out, or of ones. */
     byte[] bytes(int length) {
       byte[] bytes = new byte[length];
       random.nextBytes(bytes);
       int from = random.nextInt(length + 1);
-      Arrays.fill(bytes, from, Math.min(length, from + random.nextInt(60)), (byte) 0);
+      byte filler = (byte) (random.nextInt(4) == 0 ? -1 : 0);
+      Arrays.fill(bytes, from, Math.min(length, from + random.nextInt(60)), filler);
       return bytes;
     }
 

@@ -27,9 +27,8 @@ final class BitFields {
 
   private record Field(boolean signed, int width, long offset) {
     static Field of(Bytes type, Bytes offset) {
-      boolean signed = type.startsWith(Bytes.utf8("i"));
-      long width =
-          signed || type.startsWith(Bytes.utf8("u")) ? Numbers.integer(type.from(1)).orElse(0L) : 0;
+      boolean signed = begins(type, 'i');
+      long width = signed || begins(type, 'u') ? Numbers.integer(type.from(1)).orElse(0L) : 0;
       if (width < 1 || width > (signed ? Long.SIZE : Long.SIZE - 1)) {
         throw new CommandException(
             "ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64 is.");
@@ -37,9 +36,13 @@ final class BitFields {
       return new Field(
           signed,
           (int) width,
-          offset.startsWith(Bytes.utf8("#"))
+          begins(offset, '#')
               ? Bitmap.offset(offset.from(1), (int) width)
               : Bitmap.offset(offset, 1));
+    }
+
+    private static boolean begins(Bytes word, char first) {
+      return !word.isEmpty() && word.at(0) == first;
     }
 
     /** The number that the low bits stand for. */
@@ -59,7 +62,8 @@ final class BitFields {
 
   private record Access(Verb verb, Field field, long argument, Overflow overflow) {
     ReplyValue run(Bitmap bitmap) {
-      long before = field.wrap(bitmap.get(field.offset, field.width));
+      Bitmap.Bits bits = bitmap.bits(field.offset, field.width);
+      long before = field.wrap(bits.get());
       if (verb == Verb.GET) {
         return ReplyValue.integer(before);
       }
@@ -77,7 +81,7 @@ final class BitFields {
           after = tooLarge ? field.max() : field.min();
         }
       }
-      bitmap.set(field.offset, field.width, after);
+      bits.set(after);
       return ReplyValue.integer(verb == Verb.SET ? before : after);
     }
   }
@@ -113,7 +117,8 @@ final class BitFields {
     List<Access> accesses = new ArrayList<>();
     Overflow overflow = Overflow.WRAP;
     for (int at = 2; at < in.size(); ) {
-      if (in.option(at).equals("OVERFLOW")) {
+      String word = in.option(at);
+      if (word.equals("OVERFLOW")) {
         overflow =
             in.choice(
                 at + 1,
@@ -122,7 +127,13 @@ final class BitFields {
         at += 2;
         continue;
       }
-      Verb verb = in.choice(at, Verb.values(), CommandException::syntax);
+      Verb verb =
+          switch (word) {
+            case "GET" -> Verb.GET;
+            case "SET" -> Verb.SET;
+            case "INCRBY" -> Verb.INCRBY;
+            default -> throw CommandException.syntax();
+          };
       int next = at + (verb == Verb.GET ? 3 : 4);
       if (next > in.size()) {
         throw CommandException.syntax();

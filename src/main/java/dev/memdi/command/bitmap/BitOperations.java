@@ -1,9 +1,11 @@
 package dev.memdi.command.bitmap;
 
 import dev.memdi.command.CommandException;
+import dev.memdi.command.StringView;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.IntBinaryOperator;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The operations of {@code BITOP}. A short source counts as filled up with zeros. */
 final class BitOperations {
@@ -30,48 +32,96 @@ final class BitOperations {
     }
   }
 
-  static byte[] combine(String name, List<byte[]> sources) {
-    byte[] result = new byte[sources.stream().mapToInt(source -> source.length).max().orElse(0)];
-    if (WITH_OTHERS.contains(name)) {
-      fold(result, sources.subList(1, sources.size()), (a, b) -> a | b);
-      IntBinaryOperator operator =
-          switch (name) {
-            case "DIFF" -> (others, first) -> first & ~others;
-            case "DIFF1" -> (others, first) -> others & ~first;
-            default -> (others, first) -> others & first;
-          };
-      return fold(result, List.of(Arrays.copyOf(sources.getFirst(), result.length)), operator);
+  /** A missing source is null. */
+  static byte[] combine(String name, List<@Nullable StringView> sources) {
+    int length = 0;
+    int shortest = Integer.MAX_VALUE;
+    for (StringView source : sources) {
+      length = Math.max(length, source == null ? 0 : source.length());
+      shortest = Math.min(shortest, source == null ? 0 : source.length());
     }
-    return switch (name) {
+    StringView first = sources.getFirst();
+    byte[] result = first == null ? new byte[length] : first.read(0, length);
+    List<StringView> others = sources.stream().skip(1).filter(Objects::nonNull).toList();
+    switch (name) {
       case "AND" -> { // the zeros behind the shortest source decide the rest
-        int shortest = sources.stream().mapToInt(source -> source.length).min().orElse(0);
-        Arrays.fill(result, 0, shortest, (byte) -1);
-        yield fold(result, sources, (a, b) -> a & b);
+        Arrays.fill(result, shortest, length, (byte) 0);
+        Gate.AND.fold(result, others, shortest);
       }
-      case "OR" -> fold(result, sources, (a, b) -> a | b);
-      case "XOR" -> fold(result, sources, (a, b) -> a ^ b);
-      case "NOT" -> fold(result, sources, (_, b) -> ~b);
-      default -> inExactlyOne(result, sources);
-    };
-  }
-
-  private static byte[] fold(byte[] result, List<byte[]> sources, IntBinaryOperator operator) {
-    for (byte[] source : sources) {
-      for (int i = 0; i < source.length; i++) {
-        result[i] = (byte) operator.applyAsInt(result[i], source[i]);
+      case "OR", "XOR" -> Gate.valueOf(name).fold(result, others, length);
+      case "NOT" -> Gate.NOT.apply(result, result, length);
+      case "ONE" -> keepThoseInOne(result, others);
+      default -> {
+        byte[] union = new byte[length];
+        Gate.OR.fold(union, others, length);
+        (name.equals("ANDOR") ? Gate.AND : Gate.valueOf(name)).apply(result, union, length);
       }
     }
     return result;
   }
 
-  private static byte[] inExactlyOne(byte[] result, List<byte[]> sources) {
-    byte[] seen = new byte[result.length];
-    for (byte[] source : sources) {
+  private static void keepThoseInOne(byte[] result, List<StringView> others) {
+    byte[] seen = result.clone();
+    for (StringView other : others) {
+      byte[] source = other.read(0, other.length());
       for (int i = 0; i < source.length; i++) {
         result[i] = (byte) ((result[i] & ~source[i]) | (source[i] & ~seen[i]));
         seen[i] = (byte) (seen[i] | source[i]);
       }
     }
-    return result;
+  }
+
+  /** A function of two bits. All share one loop without a branch, which the JVM vectorizes. */
+  private enum Gate {
+    AND(-1, 0, 0, 0),
+    OR(-1, -1, -1, 0),
+    XOR(0, -1, -1, 0),
+    NOT(0, 0, -1, -1),
+    DIFF(0, -1, 0, 0),
+    DIFF1(0, 0, -1, 0);
+
+    private static final int BLOCK = 2048;
+
+    // The results, by the bits that are 1.
+    private final int both;
+    private final int onlyLeft;
+    private final int onlyRight;
+    private final int none;
+
+    Gate(int both, int onlyLeft, int onlyRight, int none) {
+      this.both = both;
+      this.onlyLeft = onlyLeft;
+      this.onlyRight = onlyRight;
+      this.none = none;
+    }
+
+    void apply(byte[] left, byte[] right, int count) {
+      for (int i = 0; i < count; i++) {
+        int ifOne = (right[i] & both) | (~right[i] & onlyLeft);
+        int ifZero = (right[i] & onlyRight) | (~right[i] & none);
+        left[i] = (byte) ((left[i] & ifOne) | (~left[i] & ifZero));
+      }
+    }
+
+    /** Copies blocks of both sides, since the JVM vectorizes only if the indexes are equal. */
+    void fold(byte[] result, List<StringView> sources, int end) {
+      byte[] left = new byte[Math.min(end, BLOCK)];
+      byte[] right = new byte[left.length];
+      for (StringView source : sources) {
+        source.visit(
+            0,
+            Math.min(end, source.length()),
+            (offset, array, at, count) -> {
+              for (int done = 0; done < count; done += BLOCK) {
+                int size = Math.min(BLOCK, count - done);
+                System.arraycopy(result, offset + done, left, 0, size);
+                System.arraycopy(array, at + done, right, 0, size);
+                apply(left, right, size);
+                System.arraycopy(left, 0, result, offset + done, size);
+              }
+              return true;
+            });
+      }
+    }
   }
 }

@@ -7,11 +7,13 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
 import dev.memdi.command.Numbers;
 import dev.memdi.command.StringView;
-import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,9 @@ final class Bitmap {
   private static final int FIRST_READ = 512;
 
   private static final int MAX_READ = 64 << 10;
+
+  private static final VarHandle WORD =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   private final Keys keys;
   private final Key key;
@@ -67,114 +72,162 @@ final class Bitmap {
     }
   }
 
-  /** The bits from an offset on, as the low bits of a number. */
-  long get(long offset, int width) {
-    byte[] bytes = read(offset, offset + width);
-    long first = offset % Byte.SIZE;
-    long value = 0;
-    for (long at = first; at < first + width; at++) {
-      value = (value << 1) | bit(bytes, at);
-    }
-    return value;
-  }
+  /** At most 64 bits, with a copy of their bytes. They are valid until others are set. */
+  final class Bits {
+    private final long offset;
+    private final int width;
+    private final byte[] bytes;
 
-  /** Writes the low bits of a number. The bitmap must be long enough. */
-  void set(long offset, int width, long value) {
-    byte[] bytes = read(offset, offset + width);
-    for (int i = 0; i < width; i++) {
-      long at = offset % Byte.SIZE + i;
-      if (bit(bytes, at) != ((value >>> (width - 1 - i)) & 1)) {
-        bytes[index(at)] ^= mask(at);
-        edits.put(index(offset) + index(at), bytes[index(at)]);
+    private Bits(long offset, int width) {
+      this.offset = offset;
+      this.width = width;
+      int first = index(offset);
+      int end = index(offset + width - 1) + 1;
+      this.bytes = string == null ? new byte[end - first] : string.read(first, end);
+      for (int at = first; at < end && !edits.isEmpty(); at++) {
+        bytes[at - first] = edits.getOrDefault(at, bytes[at - first]);
       }
     }
+
+    /** They are the low bits of the result. */
+    long get() {
+      long value = 0;
+      for (int i = 0; i < bytes.length; i++) {
+        value |= shifted(bytes[i] & 0xFF, bitsBehind(i));
+      }
+      return value & (-1L >>> (Long.SIZE - width));
+    }
+
+    /** Writes the low bits of a number. The bitmap must be long enough. */
+    void set(long value) {
+      long flips = (get() ^ value) & (-1L >>> (Long.SIZE - width));
+      for (int i = 0; i < bytes.length; i++) {
+        byte flipped = (byte) shifted(flips, -bitsBehind(i));
+        if (flipped != 0) {
+          bytes[i] ^= flipped;
+          edits.put(index(offset) + i, bytes[i]);
+        }
+      }
+    }
+
+    /** Negative if that byte has other bits behind these. */
+    private int bitsBehind(int index) {
+      return (int) (offset % Byte.SIZE) + width - Byte.SIZE * (index + 1);
+    }
+
+    private static long shifted(long bits, int left) {
+      return left < 0 ? bits >>> -left : bits << left;
+    }
   }
 
-  /** Writes the string if it has changed. */
+  Bits bits(long offset, int width) {
+    return new Bits(offset, width);
+  }
+
+  /** Writes the string if it has changed. Adjacent bytes share a patch. */
   void save() {
-    List<StringView.Patch> patches = new ArrayList<>();
-    for (Integer from = edits.ceilingKey(0); from != null; ) {
+    List<StringView.Patch> patches = new ArrayList<>(1);
+    while (!edits.isEmpty()) {
+      int from = edits.firstKey();
       int to = from + 1;
       while (edits.containsKey(to)) {
         to++;
       }
-      patches.add(new StringView.Patch(from, Bytes.wrap(edited(new byte[to - from], from))));
-      from = edits.ceilingKey(to);
+      byte[] bytes = new byte[to - from];
+      for (int i = 0; i < bytes.length; i++) {
+        bytes[i] = edits.pollFirstEntry().getValue();
+      }
+      patches.add(new StringView.Patch(from, Bytes.wrap(bytes)));
     }
     if (length > stored || !patches.isEmpty()) {
       keys.editString(key, length, patches, Cause.SETBIT);
     }
   }
 
-  /** The number of ones from {@code from} on and before {@code to}. */
+  /** The number of stored ones from {@code from} on and before {@code to}. */
   long count(long from, long to) {
-    long ones = 0;
+    long[] ones = {0};
     for (long start = from, end; start < to; start = end) {
       end = Math.min(to, start + (long) Byte.SIZE * MAX_READ);
-      byte[] bytes = read(start, end);
-      ByteBuffer words = ByteBuffer.wrap(bytes);
-      long at = start % Byte.SIZE;
-      for (long last = at + end - start; at < last; ) {
-        boolean whole = startsWord(at, last);
-        ones += whole ? Long.bitCount(words.getLong(index(at))) : bit(bytes, at);
-        at += whole ? Long.SIZE : 1;
-      }
+      visit(
+          start,
+          end,
+          (_, array, at, count, head, tail) -> {
+            ones[0] += ones(array, at, count);
+            ones[0] -=
+                Integer.bitCount(array[at] & head) + Integer.bitCount(array[at + count - 1] & tail);
+            return true;
+          });
+    }
+    return ones[0];
+  }
+
+  private static long ones(byte[] array, int at, int count) {
+    int ones = 0;
+    int words = count / Long.BYTES;
+    for (int i = 0; i < words; i++) {
+      ones += Long.bitCount((long) WORD.get(array, at + i * Long.BYTES));
+    }
+    for (int i = words * Long.BYTES; i < count; i++) {
+      ones += Integer.bitCount(array[at + i] & 0xFF);
     }
     return ones;
   }
 
-  /** The first offset in a range that has that bit; -1 if there is none. */
+  /** The first offset in a range that has that stored bit; -1 if there is none. */
   long find(long bit, long from, long to) {
+    long[] found = {-1};
     int step = FIRST_READ;
-    for (long start = from, end; start < to; start = end) {
+    for (long start = from, end; start < to && found[0] < 0; start = end) {
       end = Math.min(to, start + (long) Byte.SIZE * step);
       step = Math.min(2 * step, MAX_READ);
-      byte[] bytes = read(start, end);
-      ByteBuffer words = ByteBuffer.wrap(bytes);
-      long first = start % Byte.SIZE;
-      long last = first + end - start;
-      long at = first;
-      while (at < last && bit(bytes, at) != bit) {
-        at += startsWord(at, last) && words.getLong(index(at)) == bit - 1 ? Long.SIZE : 1;
-      }
-      if (at < last) {
-        return start + at - first;
-      }
+      visit(
+          start,
+          end,
+          (offset, array, at, count, head, tail) -> {
+            for (int i = 0; i < count; i++) {
+              while (i < count - Long.BYTES && (long) WORD.get(array, at + i) == bit - 1) {
+                i += Long.BYTES;
+              }
+              int outside = (i == 0 ? head : 0) | (i == count - 1 ? tail : 0);
+              int hits = (array[at + i] ^ (int) (bit - 1)) & ~outside & 0xFF;
+              if (hits != 0) {
+                found[0] =
+                    (long) Byte.SIZE * (offset + i) + Integer.numberOfLeadingZeros(hits << 24);
+                return false;
+              }
+            }
+            return true;
+          });
     }
-    return -1;
+    return found[0];
   }
 
-  /** The bytes that have the bits from {@code from} on and before {@code to}. */
-  private byte[] read(long from, long to) {
+  /** A {@link StringView.Visitor} with the masks of unwanted bits in the first and last byte. */
+  private interface BitVisitor {
+    boolean visit(int offset, byte[] array, int at, int count, int head, int tail);
+  }
+
+  private void visit(long from, long to, BitVisitor visitor) {
     int first = index(from);
-    int count = index(to - 1) + 1 - first;
-    if (string == null || first >= stored) {
-      return edited(new byte[count], first);
-    }
-    byte[] bytes = string.read(first, Math.min(first + count, stored));
-    return edited(bytes.length == count ? bytes : Arrays.copyOf(bytes, count), first);
-  }
-
-  private byte[] edited(byte[] bytes, int first) {
-    if (!edits.isEmpty()) {
-      edits.subMap(first, first + bytes.length).forEach((at, value) -> bytes[at - first] = value);
-    }
-    return bytes;
-  }
-
-  private static long bit(byte[] bytes, long at) {
-    return (bytes[index(at)] & mask(at)) != 0 ? 1 : 0;
-  }
-
-  private static boolean startsWord(long at, long to) {
-    return at % Long.SIZE == 0 && to - at >= Long.SIZE;
+    int end = index(to - 1) + 1;
+    int head = (0xFF00 >>> (int) (from % Byte.SIZE)) & 0xFF;
+    int tail = 0x7F >>> (int) ((to - 1) % Byte.SIZE);
+    Objects.requireNonNull(string)
+        .visit(
+            first,
+            end,
+            (offset, array, at, count) ->
+                visitor.visit(
+                    offset,
+                    array,
+                    at,
+                    count,
+                    offset == first ? head : 0,
+                    offset + count == end ? tail : 0));
   }
 
   private static int index(long offset) {
     return (int) (offset / Byte.SIZE);
-  }
-
-  private static byte mask(long offset) {
-    return (byte) (0x80 >>> (int) (offset % Byte.SIZE));
   }
 }

@@ -14,9 +14,10 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
+import dev.memdi.command.StringView;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Commands on the bits of strings, such as {@code SETBIT}. */
 public final class BitmapCommands {
@@ -40,16 +41,17 @@ public final class BitmapCommands {
     long offset = Bitmap.offset(in.argument(2), 1);
     long bit = in.integer(3, 0, 1, "ERR bit is not an integer or out of range");
     Bitmap bitmap = new Bitmap(keys, in.key(1));
-    long before = bitmap.get(offset, 1);
+    Bitmap.Bits bits = bitmap.bits(offset, 1);
+    long before = bits.get();
     bitmap.growTo(offset + 1);
-    bitmap.set(offset, 1, bit);
+    bits.set(bit);
     bitmap.save();
     return ReplyValue.integer(before);
   }
 
   private static ReplyValue get(Arguments in, Keys keys) {
     long offset = Bitmap.offset(in.argument(2), 1);
-    return ReplyValue.integer(new Bitmap(keys, in.key(1)).get(offset, 1));
+    return ReplyValue.integer(new Bitmap(keys, in.key(1)).bits(offset, 1).get());
   }
 
   /** Inclusive positions in units of that many bits. Negative ones count from the end. */
@@ -114,9 +116,9 @@ public final class BitmapCommands {
       throw CommandException.syntax();
     }
     BitOperations.checkSources(name, in.size() - 3);
-    List<byte[]> sources = new ArrayList<>();
+    List<@Nullable StringView> sources = new ArrayList<>();
     for (int at = 3; at < in.size(); at++) {
-      sources.add(Objects.requireNonNullElse(keys.string(in.key(at)), Bytes.EMPTY).array());
+      sources.add(keys.wholeString(in.key(at)));
     }
     byte[] result = BitOperations.combine(name, sources);
     if (result.length == 0) {

@@ -2,70 +2,87 @@ package dev.memdi.command.hyperloglog;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.command.CommandException;
-import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A HyperLogLog of 16,384 registers, stored as a string in Redis' format.
+ * All 16,384 registers of a HyperLogLog, which is stored as a string in Redis' format.
  *
  * <p>The header has {@code HYLL}, the encoding, three unused bytes and a cached count of eight
  * bytes, little-endian and negative if outdated. The dense encoding packs six bits for each
- * register, lowest bits first. The sparse one has runs of equal registers, with lengths and values
- * that count from 1: {@code 00llllll} and {@code 01llllll llllllll} for zeros, {@code 1vvvvvll} for
- * other values.
+ * register, lowest bits first. The sparse one has {@link Runs}.
  */
 public final class HyperLogLog {
-  private static final int INDEX_BITS = 14;
-  private static final int REGISTERS = 1 << INDEX_BITS;
-  private static final int RANK_BITS = Long.SIZE - INDEX_BITS;
-  private static final int WIDTH = 6;
-  private static final int MASK = (1 << WIDTH) - 1;
+  static final int INDEX_BITS = 14;
+  static final int REGISTERS = 1 << INDEX_BITS;
+  static final int RANK_BITS = Long.SIZE - INDEX_BITS;
+  static final int WIDTH = 6;
+  static final int MASK = (1 << WIDTH) - 1;
 
+  static final int HEADER = 16;
+  static final int DENSE_BYTES = HEADER + REGISTERS * WIDTH / Byte.SIZE;
   private static final Bytes MAGIC = Bytes.utf8("HYLL");
   private static final int ENCODING_AT = 4;
-  private static final int COUNT_AT = 8;
-  private static final int HEADER = 16;
   private static final byte DENSE = 0;
   private static final byte SPARSE = 1;
-  static final int DENSE_BYTES = HEADER + REGISTERS * WIDTH / Byte.SIZE;
 
-  /** The default of Redis' {@code hll-sparse-max-bytes}. */
-  private static final int MAX_SPARSE_BYTES = 3000;
+  static final Bytes EMPTY = empty();
 
-  private static final int MAX_SPARSE_VALUE = 32;
-  private static final int MAX_SHORT_ZEROS = 64;
-  private static final int MAX_VALUES = 4;
+  /** A word has eight registers, which are {@link #WIDTH} bytes of the dense encoding. */
+  private static final int WORDS = REGISTERS / Byte.SIZE;
 
-  private static final Bytes EMPTY = empty();
+  /** A word is the high bytes of a long, so that the last one does not reach beyond the value. */
+  private static final int UNUSED = Long.BYTES - WIDTH;
 
-  /** Always in the dense encoding, with a spare byte so that each register lies in a short. */
-  private final ByteBuffer data =
-      ByteBuffer.allocate(DENSE_BYTES + 1).order(ByteOrder.LITTLE_ENDIAN);
+  private static final long HIGHEST_BITS = 0x8208_2082_0820L;
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
+  private final byte[] header;
+  private final long[] words = new long[WORDS];
+  private long @Nullable [] merged; // reused for each dense value
   private boolean sparse;
 
-  /** Reads a value; null is an empty one. Throws Redis' error if it is no HyperLogLog. */
-  HyperLogLog(@Nullable Bytes stored) {
-    Bytes value = stored == null ? EMPTY : stored;
-    boolean hasHeader = value.length() >= HEADER && value.startsWith(MAGIC);
-    sparse = hasHeader && value.at(ENCODING_AT) == SPARSE;
-    boolean dense = hasHeader && value.at(ENCODING_AT) == DENSE && value.length() == DENSE_BYTES;
-    if (!sparse && !dense) {
+  /** Reads a value. Throws Redis' error if it is no HyperLogLog. */
+  HyperLogLog(byte[] value) {
+    header = Arrays.copyOf(value, HEADER);
+    sparse = !isDense(value, value.length);
+    if (sparse) {
+      merge(value);
+    } else {
+      unpack(value, words);
+    }
+  }
+
+  /** Tells by the start of a value. Throws Redis' error if that is not a HyperLogLog's. */
+  static boolean isDense(byte[] start, int length) {
+    boolean hasHeader = length >= HEADER && Bytes.wrap(start).startsWith(MAGIC);
+    boolean dense = hasHeader && start[ENCODING_AT] == DENSE && length == DENSE_BYTES;
+    if (!dense && !(hasHeader && start[ENCODING_AT] == SPARSE)) {
       throw new CommandException("WRONGTYPE Key is not a valid HyperLogLog string value.");
     }
-    data.put(0, value.array(), 0, sparse ? HEADER : DENSE_BYTES);
-    if (sparse) {
-      expand(ByteBuffer.wrap(value.array()).position(HEADER));
-    }
+    return dense;
+  }
+
+  static boolean isOutdated(byte[] header) {
+    return header[HEADER - 1] < 0;
+  }
+
+  /** Marks the cached count, which Redis would trust. */
+  static byte[] markOutdated(byte[] header) {
+    header[HEADER - 1] |= Byte.MIN_VALUE;
+    return header;
   }
 
   /** Equal HyperLogLogs may differ in their encoding and cached count. Other text is unchanged. */
   public static Bytes canonical(Bytes text) {
     try {
       return text.startsWith(MAGIC)
-          ? Bytes.wrap(new HyperLogLog(text).data.put(0, EMPTY.array(), 0, HEADER).array())
+          ? Bytes.wrap(new HyperLogLog(text.array()).dense(EMPTY.array()))
           : text;
     } catch (CommandException _) {
       return text;
@@ -73,100 +90,80 @@ public final class HyperLogLog {
   }
 
   private static Bytes empty() {
-    ByteBuffer value = ByteBuffer.allocate(HEADER + 2).put(MAGIC.array()).put(SPARSE);
-    putRun(value.position(HEADER), 0, REGISTERS);
-    return Bytes.wrap(value.array());
+    byte[] header = Arrays.copyOf(MAGIC.array(), HEADER);
+    header[ENCODING_AT] = SPARSE;
+    Runs.Writer runs = new Runs.Writer(header, HEADER + 2);
+    runs.add(0, REGISTERS);
+    return Bytes.wrap(Objects.requireNonNull(runs.finish()));
   }
 
-  private void expand(ByteBuffer runs) {
-    int next = 0;
-    while (runs.hasRemaining()) {
-      int code = runs.get() & 0xFF;
-      int value = code < 0x80 ? 0 : ((code >> 2) & 0x1F) + 1;
-      int length = (code < 0x80 ? code & 0x3F : code & 3) + 1;
-      if (code >> 6 == 1) {
-        length = runs.hasRemaining() ? ((code & 0x3F) << 8) + (runs.get() & 0xFF) + 1 : -1;
+  private static void unpack(byte[] dense, long[] words) {
+    for (int i = 0; i < WORDS; i++) {
+      words[i] = (long) LONG.get(dense, HEADER - UNUSED + WIDTH * i) >>> (Byte.SIZE * UNUSED);
+    }
+  }
+
+  /** Adds the elements of another value. Throws Redis' error if it is no HyperLogLog. */
+  void merge(byte[] value) {
+    if (isDense(value, value.length)) {
+      sparse = false;
+      merged = merged == null ? new long[WORDS] : merged;
+      unpack(value, merged);
+      raiseAll(words, merged);
+      return;
+    }
+    for (Runs.Reader runs = new Runs.Reader(value); runs.next(); ) {
+      for (int register = runs.start; runs.value > 0 && register < runs.end; register++) {
+        raise(register, runs.value);
       }
-      if (length < 0 || length > REGISTERS - next) {
-        throw corrupt();
-      }
-      for (int i = 0; value > 0 && i < length; i++) {
-        set(next + i, value);
-      }
-      next += length;
-    }
-    if (next < REGISTERS) {
-      throw corrupt();
     }
   }
 
-  private static CommandException corrupt() {
-    return new CommandException("INVALIDOBJ Corrupted HLL object detected");
-  }
-
-  /** Returns whether a register has changed. */
-  boolean add(Bytes element) {
-    long hash = murmur(element.array());
-    int rank = Math.min(RANK_BITS, Long.numberOfTrailingZeros(hash >>> INDEX_BITS)) + 1;
-    return raise((int) hash & (REGISTERS - 1), rank);
-  }
-
-  void merge(HyperLogLog other) {
-    sparse &= other.sparse;
-    for (int register = 0; register < REGISTERS; register++) {
-      raise(register, other.get(register));
+  /** Compares eight registers at once. Their highest bits stop the borrows of the subtraction. */
+  private static void raiseAll(long[] words, long[] others) {
+    for (int i = 0; i < WORDS; i++) {
+      long own = words[i];
+      long differing = own ^ others[i];
+      long lowBitsSuffice = (own | HIGHEST_BITS) - (others[i] & ~HIGHEST_BITS);
+      long stays = ((own & differing) | (lowBitsSuffice & ~differing)) & HIGHEST_BITS;
+      words[i] = others[i] ^ (differing & ((stays << 1) - (stays >>> (WIDTH - 1))));
     }
   }
 
-  private boolean raise(int register, int value) {
-    boolean raises = value > get(register);
-    if (raises) {
-      set(register, value);
-      sparse &= value <= MAX_SPARSE_VALUE;
-    }
-    return raises;
+  /** Returns whether the register has changed. */
+  boolean raise(int register, int value) {
+    long gain = Math.max(0, value - get(register));
+    words[register / Byte.SIZE] += gain << (register % Byte.SIZE * WIDTH);
+    return gain > 0;
   }
 
   private int get(int register) {
-    int bit = register * WIDTH;
-    return (data.getShort(HEADER + bit / Byte.SIZE) >> (bit % Byte.SIZE)) & MASK;
-  }
-
-  private void set(int register, int value) {
-    int bit = register * WIDTH;
-    int at = HEADER + bit / Byte.SIZE;
-    data.putShort(at, (short) (data.getShort(at) ^ ((get(register) ^ value) << (bit % Byte.SIZE))));
+    return (int) (words[register / Byte.SIZE] >>> (register % Byte.SIZE * WIDTH)) & MASK;
   }
 
   /** The value to store, with its cached count marked as outdated. A dense one stays dense. */
-  Bytes encode() {
-    data.putLong(COUNT_AT, data.getLong(COUNT_AT) | Long.MIN_VALUE);
-    if (sparse) {
-      ByteBuffer runs = ByteBuffer.allocate(MAX_SPARSE_BYTES + 2).put(data.array(), 0, HEADER);
-      for (int next = 0; next < REGISTERS && runs.position() <= MAX_SPARSE_BYTES; ) {
-        int start = next++;
-        int value = get(start);
-        int end = value == 0 ? REGISTERS : Math.min(REGISTERS, start + MAX_VALUES);
-        while (next < end && get(next) == value) {
-          next++;
-        }
-        putRun(runs, value, next - start);
-      }
-      if (runs.position() <= MAX_SPARSE_BYTES) {
-        return Bytes.wrap(Arrays.copyOf(runs.array(), runs.position()));
-      }
-    }
-    return Bytes.wrap(Arrays.copyOf(data.put(ENCODING_AT, DENSE).array(), DENSE_BYTES));
+  byte[] encode() {
+    byte[] runs = sparse ? runs() : null;
+    return runs == null ? dense(header) : runs;
   }
 
-  private static void putRun(ByteBuffer runs, int value, int length) {
-    if (value > 0) {
-      runs.put((byte) (0x80 | ((value - 1) << 2) | (length - 1)));
-    } else if (length > MAX_SHORT_ZEROS) {
-      runs.putShort((short) (0x4000 | (length - 1)));
-    } else {
-      runs.put((byte) (length - 1));
+  private byte @Nullable [] runs() {
+    Runs.Writer runs = new Runs.Writer(header, Integer.MAX_VALUE);
+    for (int register = 0, length; register < REGISTERS; register += length) {
+      length = words[register / Byte.SIZE] == 0 ? Byte.SIZE : 1;
+      runs.add(get(register), length);
     }
+    return runs.finish();
+  }
+
+  private byte[] dense(byte[] start) {
+    byte[] value = new byte[DENSE_BYTES];
+    for (int i = WORDS - 1; i >= 0; i--) {
+      LONG.set(value, HEADER - UNUSED + WIDTH * i, words[i] << (Byte.SIZE * UNUSED));
+    }
+    System.arraycopy(start, 0, value, 0, HEADER);
+    value[ENCODING_AT] = DENSE;
+    return markOutdated(value);
   }
 
   /**
@@ -175,8 +172,14 @@ public final class HyperLogLog {
    */
   long count() {
     int[] histogram = new int[MASK + 1];
-    for (int register = 0; register < REGISTERS; register++) {
-      histogram[get(register)]++;
+    for (long word : words) {
+      if (word == 0) {
+        histogram[0] += Byte.SIZE;
+      } else {
+        for (int i = 0; i < Byte.SIZE; i++) {
+          histogram[(int) (word >>> (i * WIDTH)) & MASK]++;
+        }
+      }
     }
     double m = REGISTERS;
     double sum = m * tau(1 - histogram[RANK_BITS + 1] / m);
@@ -207,26 +210,5 @@ public final class HyperLogLog {
       sum -= Math.scalb((1 - root) * (1 - root), -k);
     }
     return x == 0 ? 0 : sum / 3;
-  }
-
-  /** Austin Appleby's MurmurHash64A, with the seed that Redis uses. */
-  private static long murmur(byte[] bytes) {
-    long factor = 0xC6A4A7935BD1E995L;
-    long hash = 0xADC83B19L ^ (bytes.length * factor);
-    ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    while (in.remaining() >= Long.BYTES) {
-      hash = (hash ^ (fold(in.getLong() * factor) * factor)) * factor;
-    }
-    if (in.hasRemaining()) {
-      for (int shift = 0; in.hasRemaining(); shift += Byte.SIZE) {
-        hash ^= (in.get() & 0xFFL) << shift;
-      }
-      hash *= factor;
-    }
-    return fold(fold(hash) * factor);
-  }
-
-  private static long fold(long bits) {
-    return bits ^ (bits >>> 47);
   }
 }

@@ -4,6 +4,7 @@ import static dev.memdi.command.DataCommand.read;
 import static dev.memdi.command.DataCommand.update;
 import static dev.memdi.command.DataCommand.write;
 import static dev.memdi.command.KeySpec.Access.READ;
+import static dev.memdi.command.hyperloglog.HyperLogLog.DENSE_BYTES;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
@@ -14,8 +15,6 @@ import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
 import dev.memdi.command.StringView;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +23,7 @@ public final class HyperLogLogCommands {
   /** The units of work for one pass over the registers. */
   private static final int PASS = 200;
 
-  /** Nearby registers share a patch, so that a large PFADD needs few. */
-  private static final int PATCH_BYTES = 128;
+  private static final CountCache COUNTS = new CountCache();
 
   private HyperLogLogCommands() {}
 
@@ -42,56 +40,78 @@ public final class HyperLogLogCommands {
   }
 
   private static ReplyValue add(Arguments in, Keys keys) {
-    Bytes stored = keys.string(in.key(1));
-    HyperLogLog sketch = new HyperLogLog(stored);
-    boolean changed = stored == null;
-    for (int at = 2; at < in.size(); at++) {
-      changed |= sketch.add(in.argument(at));
+    Key key = in.key(1);
+    StringView stored = keys.wholeString(key);
+    Additions elements = new Additions(in.all().subList(2, in.size()));
+    if (stored != null) {
+      byte[] header = stored.read(0, HyperLogLog.HEADER);
+      if (HyperLogLog.isDense(header, stored.length())) {
+        return edit(keys, key, elements.toDense(stored, HyperLogLog.isOutdated(header)));
+      }
     }
-    if (changed) {
-      save(keys, in.key(1), stored, sketch.encode());
+    byte[] before = bytes(stored);
+    byte[] after = elements.toSparse(before);
+    if (after != null && before.length == DENSE_BYTES && after.length == DENSE_BYTES) {
+      return edit(keys, key, Additions.patches(0, before, after));
     }
-    return ReplyValue.flag(changed);
+    if (after != null || stored == null) {
+      keys.setString(key, Bytes.wrap(after == null ? before : after), true, Cause.PFADD);
+    }
+    return ReplyValue.flag(after != null || stored == null);
   }
 
   /** Writes only the changed bytes of a dense value, since each write counts against limits. */
-  private static void save(Keys keys, Key key, @Nullable Bytes before, Bytes after) {
-    int length = HyperLogLog.DENSE_BYTES;
-    if (before == null || before.length() != length || after.length() != length) {
-      keys.setString(key, after, true, Cause.PFADD);
-      return;
+  private static ReplyValue edit(Keys keys, Key key, List<StringView.Patch> patches) {
+    if (!patches.isEmpty()) {
+      keys.editString(key, DENSE_BYTES, patches, Cause.PFADD);
     }
-    List<StringView.Patch> patches = new ArrayList<>();
-    for (int at = 0; at < length; ) {
-      int same = Arrays.mismatch(before.array(), at, length, after.array(), at, length);
-      if (same < 0) {
-        break;
-      }
-      int from = at + same;
-      at = Math.min(length, from + PATCH_BYTES);
-      patches.add(new StringView.Patch(from, Bytes.copyOf(after.array(), from, at)));
-    }
-    keys.editString(key, length, patches, Cause.PFADD);
+    return ReplyValue.flag(!patches.isEmpty());
   }
 
   private static ReplyValue count(Arguments in, Keys keys) {
-    return ReplyValue.integer(union(in, keys).count());
+    Key key = in.key(1);
+    StringView first = keys.wholeString(key);
+    if (in.size() > 2) {
+      return ReplyValue.integer(union(first, in, keys).count());
+    }
+    return ReplyValue.integer(
+        first == null ? 0 : COUNTS.get(key, first, () -> union(first, in, keys).count()));
   }
 
   private static ReplyValue merge(Arguments in, Keys keys) {
-    keys.setString(in.key(1), union(in, keys).encode(), true, Cause.PFADD);
+    Key key = in.key(1);
+    byte[] union = union(keys.wholeString(key), in, keys).encode();
+    keys.setString(key, Bytes.wrap(union), true, Cause.PFADD);
     return ReplyValue.OK;
   }
 
-  private static HyperLogLog union(Arguments in, Keys keys) {
-    HyperLogLog union = new HyperLogLog(keys.string(in.key(1)));
+  private static HyperLogLog union(@Nullable StringView first, Arguments in, Keys keys) {
+    byte[] value = bytes(first);
+    HyperLogLog union = new HyperLogLog(value);
     for (int at = 2; at < in.size(); at++) {
-      Bytes stored = keys.string(in.key(at));
+      StringView stored = keys.wholeString(in.key(at));
       if (stored != null) {
         keys.spend(PASS);
-        union.merge(new HyperLogLog(stored));
+        boolean fits = value.length == DENSE_BYTES && stored.length() == DENSE_BYTES;
+        value = fits ? copy(stored, value) : bytes(stored);
+        union.merge(value);
       }
     }
     return union;
+  }
+
+  private static byte[] copy(StringView stored, byte[] target) {
+    stored.visit(
+        0,
+        target.length,
+        (offset, array, at, count) -> {
+          System.arraycopy(array, at, target, offset, count);
+          return true;
+        });
+    return target;
+  }
+
+  private static byte[] bytes(@Nullable StringView stored) {
+    return stored == null ? HyperLogLog.EMPTY.array() : stored.read(0, stored.length());
   }
 }

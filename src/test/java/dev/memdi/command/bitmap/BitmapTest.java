@@ -3,6 +3,10 @@ package dev.memdi.command.bitmap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.command.PlainShard;
+import dev.memdi.testing.TestProfile;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,6 +39,36 @@ class BitmapTest {
     assertThat(shard.run("BITOP %s out %s".formatted(operation, sources)))
         .isEqualTo(sources.contains("c") ? "3" : "1");
     assertThat(shard.run("BITFIELD_RO out GET u24 0")).isEqualTo("[" + bits + "]");
+  }
+
+  @Test
+  void bitopCombinesWholeStringsOfSeveralBlocks() {
+    shard.run("SET a " + "ab".repeat(2500));
+    shard.run("SET b " + "cdE".repeat(1500));
+    shard.run("BITOP XOR out a b");
+    shard.run("BITOP NOT out out");
+    shard.run("BITOP XOR out out b");
+    shard.run("BITOP NOT out out");
+    assertThat(shard.run("GET out")).isEqualTo(shard.run("GET a"));
+  }
+
+  @Test
+  void fieldsOfEachWidthChangeOnlyTheirBits() {
+    Random random = new Random(TestProfile.firstSeed());
+    BitSet model = new BitSet();
+    for (int i = 0; i < 500; i++) {
+      int width = 1 + i % Long.SIZE;
+      int offset = random.nextInt(40);
+      long value = random.nextLong() >> (Long.SIZE - width);
+      long before = model.get(offset) ? -1 : 0;
+      for (int at = 0; at < width; at++) {
+        before = 2 * before + (model.get(offset + at) ? 1 : 0);
+        model.set(offset + at, (value >> (width - 1 - at) & 1) == 1);
+      }
+      String field = " i" + width + " " + offset + " ";
+      assertThat(shard.run("BITFIELD k SET" + field + value + " GET" + field.stripTrailing()))
+          .isEqualTo(List.of(before, value).toString());
+    }
   }
 
   @Test

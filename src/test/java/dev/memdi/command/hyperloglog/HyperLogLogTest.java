@@ -25,11 +25,12 @@ class HyperLogLogTest {
   void canonicalFormDependsOnlyOnTheRegisters() {
     Bytes zeros = Bytes.wrap(new byte[12_299]);
     Bytes dense = Bytes.utf8("HYLL\0").concat(zeros);
-    HyperLogLog sparse = new HyperLogLog(null);
-    assertThat(HyperLogLog.canonical(sparse.encode())).isEqualTo(HyperLogLog.canonical(dense));
-    sparse.add(Bytes.utf8("a"));
-    assertThat(HyperLogLog.canonical(sparse.encode())).isNotEqualTo(HyperLogLog.canonical(dense));
-    for (Bytes other : List.of(zeros, Bytes.utf8("HYLL"), sparse.encode().concat(zeros))) {
+    assertThat(HyperLogLog.canonical(HyperLogLog.EMPTY)).isEqualTo(HyperLogLog.canonical(dense));
+    HyperLogLog one = new HyperLogLog(HyperLogLog.EMPTY.array());
+    one.raise(7, 1);
+    Bytes sparse = Bytes.wrap(one.encode());
+    assertThat(HyperLogLog.canonical(sparse)).isNotEqualTo(HyperLogLog.canonical(dense));
+    for (Bytes other : List.of(zeros, Bytes.utf8("HYLL"), sparse.concat(zeros))) {
       assertThat(HyperLogLog.canonical(other)).isEqualTo(other);
     }
   }
