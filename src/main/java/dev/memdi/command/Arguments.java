@@ -11,7 +11,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,7 +71,12 @@ public final class Arguments {
   /** The constant that an argument names, ignoring case; anything else throws that error. */
   public <E extends Enum<E>> E choice(int at, E[] choices, Supplier<CommandException> error) {
     String name = option(at);
-    return Stream.of(choices).filter(it -> it.name().equals(name)).findFirst().orElseThrow(error);
+    for (E choice : choices) {
+      if (choice.name().equals(name)) {
+        return choice;
+      }
+    }
+    throw error.get();
   }
 
   /** Returns {@code option}. It may be repeated, but excludes an earlier one of its kind. */
@@ -119,14 +123,20 @@ public final class Arguments {
   }
 
   public long integer(int at) {
-    return Numbers.integer(argument(at)).orElseThrow(CommandException::notAnInteger);
+    if (!Numbers.isInteger(argument(at))) {
+      throw CommandException.notAnInteger();
+    }
+    return Numbers.parse(argument(at));
   }
 
   /** An integer from {@code min} to {@code max}; anything else throws that error. */
   public long integer(int at, long min, long max, String error) {
-    return Numbers.integer(argument(at))
-        .filter(number -> number >= min && number <= max)
-        .orElseThrow(() -> new CommandException(error));
+    boolean isInteger = Numbers.isInteger(argument(at));
+    long number = isInteger ? Numbers.parse(argument(at)) : 0;
+    if (!isInteger || number < min || number > max) {
+      throw new CommandException(error);
+    }
+    return number;
   }
 
   /**
@@ -202,6 +212,16 @@ public final class Arguments {
   /** The seed of random choices. */
   public long seed() {
     return context.seed();
+  }
+
+  /** Whether an argument is that word, in any case. The word is ASCII, in lower case. */
+  public static boolean is(Bytes argument, String word) {
+    boolean same = argument.length() == word.length();
+    for (int i = 0; same && i < word.length(); i++) {
+      int letter = argument.at(i);
+      same = (letter >= 'A' && letter <= 'Z' ? letter + ('a' - 'A') : letter) == word.charAt(i);
+    }
+    return same;
   }
 
   /** Decodes each byte as one character. */

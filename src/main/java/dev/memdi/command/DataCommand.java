@@ -137,15 +137,15 @@ public record DataCommand(
       var _ = action.run(new Arguments(name, arguments, context, List.of()), new NoKeys());
       throw CommandException.syntax();
     }
-    Integer[] positions = new Integer[uses.size()];
-    for (int i = 0; i < positions.length; i++) {
-      positions[i] = uses.get(i).position();
-    }
+    List<Integer> positions =
+        uses.size() == 1
+            ? List.of(uses.getFirst().position())
+            : uses.stream().map(KeySpec.Use::position).toList();
     int level = Math.max(clusterLevel, action.minLevel());
-    long own = Feature.RETURN_DEADLINES.isIn(level) && Popped.isPop(name) ? 0 : seed; // see Popped
+    boolean isPop = Feature.RETURN_DEADLINES.isIn(level) && Popped.isPop(arguments.getFirst());
+    long own = isPop ? 0 : seed; // see Popped
     return new Step.Call(
-        new CommandCall(arguments, List.of(positions), database, epochMillis, own, level),
-        has(Trait.WRITE));
+        new CommandCall(arguments, positions, database, epochMillis, own, level), has(Trait.WRITE));
   }
 
   public ReplyValue run(CommandCall call, Keys data) {

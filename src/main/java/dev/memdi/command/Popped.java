@@ -10,6 +10,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,12 @@ public record Popped(CommandCall push, long deadline) {
   /** The name of a return with a deadline. No client can send it, since it is no command. */
   private static final Bytes UNTIL = Bytes.utf8("memdi:return");
 
+  private static final List<String> POPS =
+      List.of(
+          "lpop rpop blpop brpop lmpop blmpop zpopmin zpopmax bzpopmin bzpopmax zmpop bzmpop"
+              .split(" "));
+
+  private static final List<Integer> FIRST_KEY = List.of(1);
   private static final Bytes LPUSH = Bytes.utf8("lpush");
   private static final Bytes RPUSH = Bytes.utf8("rpush");
   private static final Bytes ZADD = Bytes.utf8("zadd");
@@ -46,21 +53,30 @@ public record Popped(CommandCall push, long deadline) {
 
   /** Whether a step is a pop. A move is none, since its element stays in a list. */
   public static boolean isPop(Step step) {
-    return step instanceof Step.Call(CommandCall call, boolean writes)
-        && writes
-        && containsPop(call.words().getFirst())
-        && isPop(nameOf(call));
+    return nameOfPop(step) != null;
   }
 
-  static boolean isPop(String name) {
-    return switch (name) {
-      case "lpop", "blpop", "rpop", "brpop", "lmpop", "blmpop" -> true;
-      case "zpopmin", "bzpopmin", "zpopmax", "bzpopmax", "zmpop", "bzmpop" -> true;
-      default -> false;
-    };
+  static boolean isPop(Bytes name) {
+    return nameOfPop(name) != null;
   }
 
-  /** Rules out most commands without an allocation. */
+  /** The name in lower case; null for other steps. */
+  private static @Nullable String nameOfPop(Step step) {
+    return step instanceof Step.Call call && call.writes()
+        ? nameOfPop(call.call().words().getFirst())
+        : null;
+  }
+
+  private static @Nullable String nameOfPop(Bytes name) {
+    for (int i = containsPop(name) ? 0 : POPS.size(); i < POPS.size(); i++) {
+      if (Arguments.is(name, POPS.get(i))) {
+        return POPS.get(i);
+      }
+    }
+    return null;
+  }
+
+  /** Rules out most commands at once. */
   private static boolean containsPop(Bytes name) {
     for (int at = 1; at <= 3 && at + 2 < name.length(); at++) {
       if ((name.at(at) | ' ') == 'p' && (name.at(at + 1) | ' ') == 'o') {
@@ -68,10 +84,6 @@ public record Popped(CommandCall push, long deadline) {
       }
     }
     return false;
-  }
-
-  private static String nameOf(CommandCall call) {
-    return Arguments.lower(call.words().getFirst());
   }
 
   /** Gives a pop a ticket, which is made from a random number. */
@@ -90,9 +102,11 @@ public record Popped(CommandCall push, long deadline) {
   }
 
   public static boolean hasTicket(Step step) {
-    return step instanceof Step.Call(CommandCall call, _)
-        && (call.level() == MARKED || (knowsDeadlines(call) && (call.seed() & 1) == 1))
-        && isPop(step);
+    return step instanceof Step.Call call && isSeedATicket(call.call()) && isPop(step);
+  }
+
+  private static boolean isSeedATicket(CommandCall pop) {
+    return pop.level() == MARKED || (knowsDeadlines(pop) && (pop.seed() & 1) == 1);
   }
 
   /** Whether a step is a pop whose edge expects a reply {@link #withDeadline}, if there is one. */
@@ -131,7 +145,7 @@ public record Popped(CommandCall push, long deadline) {
     }
     List<Bytes> push = call.words().subList(2, call.words().size());
     return new Popped(
-        new CommandCall(push, List.of(1), call.database(), call.epochMillis(), call.seed(), MARKED),
+        new CommandCall(push, FIRST_KEY, call.database(), call.epochMillis(), call.seed(), MARKED),
         Long.parseLong(call.words().get(1).utf8()));
   }
 
@@ -146,7 +160,9 @@ public record Popped(CommandCall push, long deadline) {
   public static List<Popped> withTickets(List<Step> steps, Outcome outcome) {
     for (int i = 0; i < steps.size(); i++) {
       if (hasTicket(steps.get(i))) {
-        return all(steps, outcome).stream().filter(it -> it.ticket() != NO_TICKET).toList();
+        List<Popped> all = all(steps, outcome);
+        all.removeIf(it -> it.ticket() == NO_TICKET);
+        return all;
       }
     }
     return List.of();
@@ -178,32 +194,32 @@ public record Popped(CommandCall push, long deadline) {
   }
 
   private static @Nullable Popped of(Step step, Result result) {
-    if (!isPop(step) || !(result instanceof Result.Replied(ReplyValue reply))) {
+    String name = nameOfPop(step);
+    if (name == null || !(result instanceof Result.Replied(ReplyValue reply))) {
       return null;
     }
-    List<Bytes> texts = new ArrayList<>();
-    addTexts(reply, texts);
-    if (texts.isEmpty()) {
+    List<Bytes> words = new ArrayList<>(4); // last first, which puts a score before its member
+    addTexts(reply, words);
+    if (words.isEmpty()) {
       return null;
     }
     CommandCall pop = ((Step.Call) step).call();
-    String name = nameOf(pop);
-    boolean ofSeveralKeys = name.startsWith("b") || name.endsWith("mpop");
-    Bytes key = ofSeveralKeys ? texts.removeFirst() : pop.words().get(1);
-    List<Bytes> arguments = new ArrayList<>();
-    if (name.contains("z")) {
-      arguments.addAll(List.of(ZADD, key, NX)); // a member that was added again keeps its new score
+    boolean namesEnd = name.endsWith("mpop");
+    Bytes key = namesEnd || name.startsWith("b") ? words.removeFirst() : pop.words().get(1);
+    if (name.indexOf('z') >= 0) {
+      Collections.addAll(words, NX, key, ZADD); // a member that was added again keeps its new score
     } else {
       boolean left =
-          name.endsWith("mpop")
-              ? Arguments.lower(pop.words().get(pop.keyPositions().getLast() + 1)).equals("left")
+          namesEnd
+              ? Arguments.is(pop.words().get(pop.keyPositions().getLast() + 1), "left")
               : name.endsWith("lpop");
-      arguments.addAll(List.of(left ? LPUSH : RPUSH, key));
+      words.add(key);
+      words.add(left ? LPUSH : RPUSH);
     }
-    arguments.addAll(texts.reversed()); // this also puts each score before its member
-    long ticket = hasTicket(step) ? pop.seed() : NO_TICKET;
+    Collections.reverse(words);
+    long ticket = isSeedATicket(pop) ? pop.seed() : NO_TICKET;
     return new Popped(
-        new CommandCall(arguments, List.of(1), pop.database(), pop.epochMillis(), ticket, MARKED),
+        new CommandCall(words, FIRST_KEY, pop.database(), pop.epochMillis(), ticket, MARKED),
         reply instanceof ReplyValue.Aggregate all
                 && all.items().getFirst() instanceof ReplyValue.Int(long deadline)
             ? deadline

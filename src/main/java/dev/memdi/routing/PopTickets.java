@@ -88,10 +88,11 @@ final class PopTickets {
 
   /** Confirms the tickets of pops that clients have received, or that were returned. */
   void received(List<Popped> pops, boolean mayWait) {
+    long now = clock.nanos();
     for (Popped popped : pops) {
       Ticket ticket = open.get(popped.ticket());
       if (ticket != null) {
-        confirm(popped.ticket(), ticket, mayWait);
+        confirm(popped.ticket(), ticket, mayWait, now);
       }
     }
     sendIfDue();
@@ -100,18 +101,18 @@ final class PopTickets {
   /** Confirms all sent replies, since the node stops. From now on, no receipt waits. */
   void confirmSent() {
     stopping = true;
+    long now = clock.nanos();
     open.forEach((number, ticket) -> {
       if (ticket.sent) {
-        confirm(number, ticket, false);
+        confirm(number, ticket, false, now);
       }
     });
     sendReceipt();
   }
 
-  private void confirm(long number, Ticket ticket, boolean mayWait) {
+  private void confirm(long number, Ticket ticket, boolean mayWait, long now) {
     if (!ticket.confirmed) {
       ticket.confirmed = true;
-      long now = clock.nanos();
       // The cap lets a busy queue that calms down be confirmed at once again soon.
       long level = Math.clamp(drainedAt - now, 0, BURST_NANOS + SHARE_NANOS) + PACE_NANOS;
       drainedAt = now + level;
@@ -139,7 +140,7 @@ final class PopTickets {
         return;
       }
       if (ticket.sent) {
-        confirm(number, ticket, false);
+        confirm(number, ticket, false, now);
       } else if (!writing && renewed.size() < open.size()) { // bounded during an outage
         ticket.dueAt = now + RENEW_NANOS;
         renewed.add(number);

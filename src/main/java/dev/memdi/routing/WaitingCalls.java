@@ -2,6 +2,7 @@ package dev.memdi.routing;
 
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Clock;
+import dev.memdi.api.CommandCall;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -12,7 +13,6 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.resharding.Retirement;
-import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.routing.BlockingCall.KeyShards;
@@ -67,6 +67,7 @@ final class WaitingCalls {
     @Nullable Assurance assurance; // of that attempt
     @Nullable PendingOperation attempt; // in flight
     boolean diverted; // the attempt in flight
+    boolean follows; // the attempt in flight was sent behind a write
     boolean usesLog; // it is too large to be diverted, or the coordinator was too slow
     boolean busy; // an attempt is in flight, or the waiter backs off after one
     boolean stalled; // one of its shards does not answer, so others need not wait for it
@@ -231,26 +232,26 @@ final class WaitingCalls {
   }
 
   /**
-   * Sends a waiter's attempt directly after a write of this node that may add to its key. Both then
-   * usually share a log entry. That saves the consumer a round trip, and the writer's next command
-   * can't overtake the attempt.
+   * Sends an attempt for each element that a write of this node may add, directly after it. They
+   * then usually share a log entry. That saves the consumers a round trip, and the writer's next
+   * command can't overtake the attempts.
    */
   void follow(Operation operation) {
     if (queues.isEmpty()) {
       return;
     }
-    List<BlockingCall> started = new ArrayList<>();
-    follow(operation, List.of(), started);
+    Map<Queue, Integer> arrivals = new LinkedHashMap<>();
+    countArrivals(operation, List.of(), arrivals);
     // A move's destination may have waiters too. As in Redis, they come after those of the write.
-    for (int moves = 0, next = 0; moves < MAX_MOVES; moves++) {
-      for (int end = started.size(); next < end; next++) {
-        BlockingCall call = started.get(next);
-        follow(call.request().operation(), call.keys(), started);
-      }
+    for (int moves = 0; moves <= MAX_MOVES && !arrivals.isEmpty(); moves++) {
+      List<BlockingCall> started = new ArrayList<>();
+      arrivals.forEach((queue, elements) -> followWith(queue, elements, started));
+      arrivals.clear();
+      started.forEach(call -> countArrivals(call.request().operation(), call.keys(), arrivals));
     }
   }
 
-  private void follow(Operation operation, List<Key> except, List<BlockingCall> started) {
+  private void countArrivals(Operation operation, List<Key> except, Map<Queue, Integer> arrivals) {
     if (!(operation instanceof Operation.Steps write)) {
       return;
     }
@@ -258,32 +259,43 @@ final class WaitingCalls {
       if (step instanceof Step.Call || step instanceof Step.Copy) {
         for (Key key : step.keys()) {
           Map<Object, Queue> ofKey = queues.get(key);
-          if (ofKey != null && !except.contains(key) && adds(step)) {
-            List.copyOf(ofKey.values()).forEach(queue -> followWith(queue, started));
+          int elements = ofKey == null || except.contains(key) ? 0 : addedBy(step);
+          if (ofKey != null && elements > 0) {
+            ofKey.values().forEach(queue -> arrivals.merge(queue, elements, Integer::sum));
           }
         }
       }
     }
   }
 
-  private static boolean adds(Step step) {
-    try {
-      return !(step instanceof Step.Call call)
-          || DataCommands.of(call.call().words()).has(DataCommand.Trait.DENYOOM);
-    } catch (CommandException unknown) {
-      return false; // an embedding application may submit unknown commands; the shard refuses them
+  /** An estimate: a wrong one costs needless attempts, or further rounds. */
+  private static int addedBy(Step step) {
+    if (!(step instanceof Step.Call(CommandCall call, _))) {
+      return 1;
     }
+    // an embedding application may submit unknown commands; the shard refuses them
+    DataCommand command = DataCommands.find(call.words());
+    return switch (command == null ? "" : command.name()) {
+      case "lpush", "rpush" -> call.words().size() - 2;
+      case "zadd" -> call.words().size() / 2 - 1;
+      default -> command != null && command.has(DataCommand.Trait.DENYOOM) ? 1 : 0;
+    };
   }
 
-  private void followWith(Queue queue, List<BlockingCall> started) {
-    Waiter first = queue.waiters.isEmpty() ? null : queue.waiters.getFirst();
-    if (first != null
-        && !first.busy
-        && first.call.request().operation() instanceof Operation.Write) {
-      attempt(first, /* diverts= */ false);
-      if (first.attempt != null) {
-        started.add(first.call);
+  /** Stops at a busy waiter, whose attempt may precede the write. Nobody must overtake it. */
+  private void followWith(Queue queue, int elements, List<BlockingCall> started) {
+    List<Waiter> first =
+        queue.waiters.stream()
+            .limit(Math.min(elements, MAX_IN_FLIGHT))
+            .takeWhile(it -> !it.busy && it.call.request().operation() instanceof Operation.Write)
+            .toList();
+    for (Waiter waiter : first) {
+      attempt(waiter, /* diverts= */ false);
+      if (waiter.attempt == null) {
+        return;
       }
+      waiter.follows = true;
+      started.add(waiter.call);
     }
   }
 
@@ -313,9 +325,10 @@ final class WaitingCalls {
 
   private void attempt(Waiter waiter) {
     // through the log, it would overtake the diverted attempts of its queues
-    boolean diverts =
-        waiter.queues.keySet().stream().anyMatch(queue -> queue.diverted > 0)
-            || core.scripted().shouldDivert(waiter.call.request(), clock.nanos());
+    boolean diverts = core.scripted().shouldDivert(waiter.call.request(), clock.nanos());
+    for (Queue queue : waiter.queues.keySet()) {
+      diverts |= queue.diverted > 0;
+    }
     attempt(waiter, diverts && !waiter.usesLog && waiter.call.shards() == null);
   }
 
@@ -389,6 +402,8 @@ final class WaitingCalls {
             && waiter.call.shards() != null
             && outcome instanceof Outcome.Refused(Refusal why)
             && stalls(waiter, why);
+    int served = waiter.follows ? 0 : 1; // the others behind that write have had their attempts
+    waiter.follows = false;
     waiter.busy = false;
     waiter.attempt = null;
     switch (outcome) {
@@ -404,7 +419,7 @@ final class WaitingCalls {
       }
       case Outcome.Refused(Refusal refusal) when waitsOn(waiter, refusal) -> {}
       default -> {
-        waiter.queues.keySet().forEach(queue -> queue.served++);
+        waiter.queues.keySet().forEach(queue -> queue.served += served);
         finish(waiter, outcome);
         if (waiter.blocked != null && outcome instanceof Outcome.Done) {
           waiter.queues.keySet().stream().filter(it -> it.hasTimer).forEach(this::attemptFirst);

@@ -61,6 +61,7 @@ final class CommandKeys implements Keys {
   private @Nullable CommandCollection first; // most commands have one collection, and need no map
   private @Nullable Map<Key, CommandCollection> further;
   private @Nullable KeyAccesses accesses; // null in a write, whose result all replicas must share
+  private @Nullable StoredValue firstFound;
   private int unannounced; // collections that have changed since their last event
   private final long memory;
   private long held; // by what was read; the transaction counts the changes
@@ -445,8 +446,15 @@ final class CommandKeys implements Keys {
     }
   }
 
+  /** The deadline of the first key that the command has found, as it was then. */
+  long firstDeadline() {
+    return firstFound == null ? StoredValue.NO_DEADLINE : firstFound.deadline();
+  }
+
   private @Nullable StoredValue get(Key key) {
     spend(1);
-    return keys.apply(key);
+    StoredValue stored = keys.apply(key);
+    firstFound = firstFound == null ? stored : firstFound;
+    return stored;
   }
 }

@@ -172,10 +172,10 @@ final class StepExecutor {
           retime(key, ttl.orElse(null), when);
       case Step.Splice splice -> splice(splice);
       case Step.AddDecimal(Key key, BigDecimal delta) -> addDecimal(key, delta);
-      case Step.Call call when Popped.wantsDeadline(call) -> pop(call.call(), answered);
-      case Step.Call(CommandCall call, _) when Popped.isReturnWithDeadline(call) ->
-          pushBack(Popped.ofReturn(call), answered);
-      case Step.Call call -> run(call.call(), answered);
+      case Step.Call call ->
+          Popped.isReturnWithDeadline(call.call())
+              ? pushBack(Popped.ofReturn(call.call()), answered)
+              : run(call.call(), Popped.wantsDeadline(call), answered);
       case Step.Copy copy -> copy(copy);
       case Step.Inspect(Operation.Elements read) ->
           collections.read(read, transaction.bounds().operation() - answered);
@@ -194,23 +194,16 @@ final class StepExecutor {
     };
   }
 
-  private Outcome run(CommandCall call, long answered) {
-    return TableReader.outcome(
-        new CommandKeys(transaction, inner -> stepOfCall(inner, answered)).run(call));
-  }
-
   /** A pop takes from the first of its keys that exists, and may delete it with its deadline. */
-  private Outcome pop(CommandCall call, long answered) {
-    StoredValue first = null;
-    for (int i = 0; first == null && i < call.keyPositions().size(); i++) {
-      first = transaction.getUnlessDue(call.key(call.keyPositions().get(i)));
-    }
-    Outcome outcome = run(call, answered);
-    return first != null
-            && first.hasDeadline()
-            && outcome instanceof Outcome.Done(Result.Replied(ReplyValue reply), _)
-        ? WriteTransaction.done(new Result.Replied(Popped.withDeadline(reply, first.deadline())))
-        : outcome;
+  private Outcome run(CommandCall call, boolean wantsDeadline, long answered) {
+    CommandKeys keys = new CommandKeys(transaction, inner -> stepOfCall(inner, answered));
+    Result result = keys.run(call);
+    return TableReader.outcome(
+        wantsDeadline
+                && keys.firstDeadline() != StoredValue.NO_DEADLINE
+                && result instanceof Result.Replied(ReplyValue reply)
+            ? new Result.Replied(Popped.withDeadline(reply, keys.firstDeadline()))
+            : result);
   }
 
   /** A key that exists keeps its own deadline, so that no other element expires early. */
@@ -219,7 +212,7 @@ final class StepExecutor {
       return new Outcome.Refused(Refusal.Invalid.ofCommand("ERR their key has expired"));
     }
     boolean creates = transaction.getUnlessDue(popped.key()) == null;
-    Outcome outcome = run(popped.push(), answered);
+    Outcome outcome = run(popped.push(), /* wantsDeadline= */ false, answered);
     StoredValue stored = transaction.get(popped.key());
     if (creates && stored != null && outcome instanceof Outcome.Done) {
       transaction.put(popped.key(), stored, popped.deadline(), Causes.of(Cause.EXPIRE));

@@ -20,14 +20,14 @@ public sealed interface Sums {
   record None(Refusal refusal) implements Sums {}
 
   static Sums add(Key key, @Nullable Bytes text, long delta) {
-    if (text != null && !Decimal.isNumber(text)) {
+    if (text != null && !Numbers.isInteger(text)) {
       return new None(new Refusal.NotAnInteger(key));
     }
-    long number = text == null ? 0 : Decimal.parse(text);
+    long number = text == null ? 0 : Numbers.parse(text);
     long sum = number + delta;
     return ((number ^ sum) & (delta ^ sum)) < 0
         ? new None(new Refusal.Overflow(key))
-        : new Sum(Bytes.utf8(Long.toString(sum)));
+        : new Sum(Numbers.text(sum));
   }
 
   static Sums add(Key key, @Nullable Bytes text, BigDecimal delta) {
@@ -35,11 +35,9 @@ public sealed interface Sums {
     if (number == null) {
       return new None(RefusalKind.NOT_A_DECIMAL.with(key.toString()));
     }
-    BigDecimal sum =
-        number
-            .add(delta)
-            .setScale(Step.AddDecimal.FRACTION, RoundingMode.HALF_EVEN)
-            .stripTrailingZeros();
+    BigDecimal exact = number.add(delta);
+    int scale = Math.min(exact.scale(), Step.AddDecimal.FRACTION); // more zeros would only go again
+    BigDecimal sum = exact.setScale(scale, RoundingMode.HALF_EVEN).stripTrailingZeros();
     return sum.precision() - sum.scale() > Step.AddDecimal.WHOLE
         ? new None(new Refusal.Overflow(key))
         : new Sum(Bytes.utf8(sum.toPlainString()));

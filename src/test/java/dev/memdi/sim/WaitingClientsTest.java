@@ -112,6 +112,30 @@ class WaitingClientsTest {
   }
 
   @Test
+  void eachPushedElementHasOneAttemptBehindItsWrite() {
+    List<String> served = new ArrayList<>();
+    for (int i = 0; i < 12; i++) {
+      String waiter = "waiter" + i;
+      clients.block(
+          follower,
+          "BLPOP q 0",
+          outcome -> served.add(waiter + QueueClients.elements(QueueClients.reply(outcome))));
+    }
+    world.run(Duration.ofSeconds(1));
+    long writes =
+        writesOf(
+            Duration.ofSeconds(1),
+            () -> {
+              clients.submit(follower, "RPUSH q #0 #1 #2 #3 #4", _ -> {});
+              clients.submit(follower, "LPOP q", outcomes::add);
+            });
+    assertThat(received()).as("the writer's next command comes after the waiters").isEmpty();
+    assertThat(served)
+        .containsExactly("waiter0[#0]", "waiter1[#1]", "waiter2[#2]", "waiter3[#3]", "waiter4[#4]");
+    assertThat(writes).as("with one attempt in vain").isLessThanOrEqualTo(2 + 5 + 1);
+  }
+
+  @Test
   void oneWaiterOfAQueueLooksForIdleEntries() {
     clients.call(leader, "XGROUP CREATE s g 0 MKSTREAM");
     blockClaimers();

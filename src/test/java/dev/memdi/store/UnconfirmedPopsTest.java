@@ -63,6 +63,7 @@ class UnconfirmedPopsTest {
       strings = {
         "LPOP l",
         "rpop l",
+        "bLpOp l 0",
         "LPOP l 2",
         "RPOP l 9",
         "BLPOP none l 0",

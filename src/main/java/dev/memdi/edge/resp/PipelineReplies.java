@@ -3,6 +3,7 @@ package dev.memdi.edge.resp;
 import static dev.memdi.edge.resp.ChannelThread.onThread;
 
 import dev.memdi.api.Outcome;
+import dev.memdi.api.SizeEstimate;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Popped;
 import dev.memdi.command.StepAnswers;
@@ -43,6 +44,12 @@ final class PipelineReplies {
     }
 
     @Override
+    public long size() {
+      StepAnswers answers = batch.answers(number);
+      return answers.size() == 1 ? SizeEstimate.of(answers.outcome(0)) : Integer.MAX_VALUE;
+    }
+
+    @Override
     public Reply get() {
       return record.replyTo(keyed, batch.answers(number));
     }
@@ -52,6 +59,11 @@ final class PipelineReplies {
     @Override
     public @Nullable Popped popped() {
       return Popped.of(keyed.steps().getFirst(), outcome);
+    }
+
+    @Override
+    public long size() {
+      return SizeEstimate.of(outcome);
     }
 
     @Override
@@ -162,8 +174,9 @@ final class PipelineReplies {
 
   void writeReply(Supplier<Reply> reply, ReplyWriter out) {
     boolean isWanted = client.wantsReplies();
+    earlyBytes += pops.before(reply, out);
     writeReply(Errors.replyOrError(reply), out);
-    earlyBytes += pops.sendIfPopped(reply, isWanted, out);
+    earlyBytes += pops.after(reply, isWanted, out);
   }
 
   void writeReply(Reply reply, ReplyWriter out) {
@@ -204,6 +217,7 @@ final class PipelineReplies {
     }
     List<Supplier<Reply>> ready = answered(execution, waiting);
     ready.forEach(reply -> writeReply(reply, out));
+    earlyBytes += pops.send(out);
     ready.clear();
     unanswered = waiting.size();
     execution.forgetAnswered();
@@ -267,6 +281,7 @@ final class PipelineReplies {
     for (int i = 0; open && i < waiting.size(); i++) {
       writeReply(waiting.get(i), out);
     }
+    earlyBytes += pops.send(out);
     client.node().endAudits();
     usualCommands = requests;
     record.monitor(_ -> client.database());

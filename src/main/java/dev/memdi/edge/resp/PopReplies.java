@@ -27,26 +27,32 @@ import org.jspecify.annotations.Nullable;
  * Follows the replies of a connection that carry popped elements, and reports their {@link
  * Delivery}. The elements go back unless the socket has taken the whole reply. Those with a ticket
  * are confirmed when the client's machine has the reply, and go back if the connection ends while
- * its output is stalled. Runs on the channel's thread.
+ * its output is stalled. Short replies with tickets share a buffer, and so their fate. Runs on the
+ * channel's thread.
  */
 final class PopReplies {
   /** The reply to a command that may be a pop. */
   interface MayPop extends Supplier<Reply> {
     /** Null if the command has taken nothing, or has no outcome. */
     @Nullable Popped popped();
+
+    /** The estimated size of the reply. */
+    long size();
   }
 
-  /** Two pops may have taken equal elements, so this is no record. */
+  /** The pops of one buffer. Two may have taken equal elements, so this is no record. */
   private static final class Taken {
     final Router router;
-    final Popped popped;
-    long end = -1; // how many bytes the socket had taken at the first check after the reply
+    final List<Popped> pops = new ArrayList<>(1);
+    long end = -1; // how many bytes the socket had taken at the first check after the buffer
 
-    Taken(Router router, Popped popped) {
+    Taken(Router router) {
       this.router = router;
-      this.popped = popped;
     }
   }
+
+  /** A larger buffer would make its first pops wait for a client that reads slowly. */
+  private static final int MAX_SHARED_BYTES = 8 << 10;
 
   /** Each check of the socket waits a millisecond longer than the one before, up to this. */
   private static final int MAX_PAUSE_MILLIS = 50;
@@ -60,6 +66,8 @@ final class PopReplies {
   private final Set<Taken> unsent = new LinkedHashSet<>(0);
   private final List<Taken> sent = new ArrayList<>(); // with tickets, and not reported yet
   private Router router; // of the latest pop
+  private @Nullable Taken open; // its replies are still in the batch's writer
+  private boolean hasBegun; // a pop, since the last call of send
   private boolean checked; // the socket, since that pop began
   private boolean probed;
   private boolean watching;
@@ -77,26 +85,27 @@ final class PopReplies {
 
   /** Marks a pop, with a ticket if its keyspace redelivers. Other plans stay as they are. */
   Plan begin(Plan plan, boolean blocks) {
-    if (!(plan instanceof Plan.Keyed keyed) || positionOfPop(keyed) < 0) {
+    int at = plan instanceof Plan.Keyed keyed ? positionOfPop(keyed) : -1;
+    if (at < 0) {
       return plan;
     } else if (!blocks && !context.channel().isActive() && client.wantsReplies()) {
       return Plan.now(Reply.OK); // its elements would only go back
     }
     router = client.router();
     checked = false;
-    busy = System.nanoTime() - repliedAt < BUSY_NANOS;
+    busy = hasBegun ? busy : System.nanoTime() - repliedAt < BUSY_NANOS;
+    hasBegun = true;
     if (!router.hasLeaders()) {
       return plan;
     }
-    List<Step> steps = new ArrayList<>(keyed.steps());
-    int at = positionOfPop(keyed);
-    Step.Call pop = (Step.Call) steps.get(at);
-    steps.set(
-        at,
+    Plan.Keyed keyed = (Plan.Keyed) plan;
+    Step[] steps = keyed.steps().toArray(new Step[0]);
+    Step.Call pop = (Step.Call) steps[at];
+    steps[at] =
         settings.redelivers(router.keyspace())
             ? Popped.withTicket(pop, ThreadLocalRandom.current().nextLong())
-            : Popped.withoutTicket(pop));
-    return new Plan.Keyed(steps, keyed.reply().andThen(Popped::withoutDeadline));
+            : Popped.withoutTicket(pop);
+    return new Plan.Keyed(List.of(steps), keyed.reply().andThen(Popped::withoutDeadline));
   }
 
   /** -1 for other commands. Tracking with {@code NOLOOP} puts a pop between two reads. */
@@ -105,8 +114,19 @@ final class PopReplies {
     return !plan.steps().isEmpty() && Popped.isPop(plan.steps().get(middle)) ? middle : -1;
   }
 
-  /** Sends the replies so far if the last one has elements. Returns the number of bytes. */
-  int sendIfPopped(Supplier<Reply> last, boolean isWanted, ReplyWriter out) {
+  /**
+   * Makes room for a reply: the pops before it are sent unless it may share their buffer. Like
+   * {@link #after} and {@link #send}, it returns the number of bytes that it has sent.
+   */
+  int before(Supplier<Reply> next, ReplyWriter out) {
+    return open == null
+            || (next instanceof MayPop reply && out.length() + reply.size() <= MAX_SHARED_BYTES)
+        ? 0
+        : send(out);
+  }
+
+  /** Follows the reply that was written last, if it has elements. */
+  int after(Supplier<Reply> last, boolean isWanted, ReplyWriter out) {
     Popped popped = last instanceof MayPop reply ? reply.popped() : null;
     if (popped == null) {
       return 0;
@@ -117,15 +137,32 @@ final class PopReplies {
       connection.output().probe();
     }
     checked = true;
-    Taken taken = new Taken(router, popped);
+    Taken taken = open != null && isWanted ? open : new Taken(router);
+    taken.pops.add(popped);
     unsent.add(taken);
+    if (!isWanted) {
+      written(taken);
+      return 0;
+    }
+    open = taken;
+    return popped.ticket() == Popped.NO_TICKET ? send(out) : 0; // it must never repeat
+  }
+
+  /** Sends the replies so far if any has elements. Call it before the writer is emptied. */
+  int send(ReplyWriter out) {
+    Taken taken = open;
+    open = null;
+    hasBegun = false;
+    if (taken == null) {
+      return 0;
+    }
     int bytes = out.length();
     out.moveTo(
         context,
         context
             .newPromise()
             .addListener(write -> {
-              if (write.isSuccess() || !isWanted) {
+              if (write.isSuccess()) {
                 written(taken);
               }
             }));
@@ -133,7 +170,8 @@ final class PopReplies {
   }
 
   private void written(Taken taken) {
-    if (unsent.remove(taken) && taken.popped.ticket() != Popped.NO_TICKET) {
+    taken.pops.removeIf(it -> it.ticket() == Popped.NO_TICKET);
+    if (unsent.remove(taken) && !taken.pops.isEmpty()) {
       sent.add(taken);
       repliedAt = System.nanoTime();
       pauseMillis = 0;
@@ -182,7 +220,7 @@ final class PopReplies {
 
   /** These replies of a closed connection wait for {@link #fail}, so that all go back in order. */
   void skip(List<Supplier<Reply>> replies) {
-    unsent.addAll(taken(replies));
+    unsent.add(taken(replies));
   }
 
   /** Returns the elements of replies that will never be sent. No pop may be in flight. */
@@ -197,16 +235,16 @@ final class PopReplies {
       failed.addAll(unsent);
       unsent.clear();
     }
-    failed.addAll(taken(replies));
+    failed.add(taken(replies));
     report(failed, Delivery.FAILED);
   }
 
-  private List<Taken> taken(List<Supplier<Reply>> replies) {
-    List<Taken> all = new ArrayList<>();
+  private Taken taken(List<Supplier<Reply>> replies) {
+    Taken all = new Taken(router);
     for (Supplier<Reply> each : replies) {
       Popped popped = each instanceof MayPop reply ? reply.popped() : null;
       if (popped != null) {
-        all.add(new Taken(router, popped));
+        all.pops.add(popped);
       }
     }
     return all;
@@ -214,7 +252,8 @@ final class PopReplies {
 
   private static void report(Collection<Taken> all, Delivery delivery) {
     Map<Router, List<Popped>> byRouter = new LinkedHashMap<>();
-    all.forEach(it -> byRouter.computeIfAbsent(it.router, _ -> new ArrayList<>()).add(it.popped));
+    all.forEach(it -> byRouter.computeIfAbsent(it.router, _ -> new ArrayList<>()).addAll(it.pops));
+    byRouter.values().removeIf(List::isEmpty);
     byRouter.forEach((router, pops) -> router.report(pops, delivery));
   }
 }

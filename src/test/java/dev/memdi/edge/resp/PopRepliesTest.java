@@ -218,6 +218,24 @@ class PopRepliesTest {
     assertOneDelivery();
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3_000, 9_000})
+  void eachPopOfAPipelineIsConfirmedOnce(int length) throws InterruptedException {
+    String element = "x".repeat(length);
+    other.call("LPUSH", KEY, element, element, element, element);
+    try (RawRespClient client = new RawRespClient(redelivering)) {
+      client.write("LPOP pops:q\r\nLLEN pops:q\r\nRPOP pops:q\r\nPING\r\n".repeat(3));
+      router.outcomes.take().run();
+      for (int i = 0; i < 3; i++) {
+        for (String reply : List.of(element, "" + (7 - 2 * i), "" + "dcb".charAt(i), "PONG")) {
+          assertThat(client.read()).endsWith(reply);
+        }
+      }
+      Await.value("the reports", () -> router.reports.size(), count -> count >= 6);
+    }
+    assertThat(router.reports).hasSize(6).allMatch(it -> it.matches("RECEIVED.* ticket"));
+  }
+
   private static void assertOneDelivery() {
     Await.that("a report", () -> !router.reports.isEmpty());
     assertThat(router.reports).singleElement().isEqualTo("RECEIVED ticket");
