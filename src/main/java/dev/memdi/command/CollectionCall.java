@@ -8,9 +8,8 @@ import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Operation;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
-import java.util.LinkedHashMap;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -50,7 +49,7 @@ public record CollectionCall(Arguments in, CollectionType type) {
 
   /** The arguments from {@code from} on. */
   public List<Bytes> names(int from) {
-    return in.all().subList(from, in.size());
+    return in.size() == from + 1 ? List.of(in.argument(from)) : in.all().subList(from, in.size());
   }
 
   /** Looks up the names from the second argument on; each reply depends on what was found. */
@@ -59,12 +58,18 @@ public record CollectionCall(Arguments in, CollectionType type) {
     return query(
         new ElementQuery.Named(names),
         answers -> {
-          Map<Bytes, Bytes> found = new LinkedHashMap<>();
-          answers.elements(0).forEach(element -> found.put(element.name(), element.value()));
-          return ReplyValue.array(
-              names.stream()
-                  .map(name -> reply.apply(Optional.ofNullable(found.get(name))))
-                  .toList());
+          Iterator<Element> found = answers.elements(0).iterator(); // in the order of the names
+          Element next = found.hasNext() ? found.next() : null;
+          ReplyValue[] replies = new ReplyValue[names.size()];
+          for (int i = 0; i < replies.length; i++) {
+            if (next != null && next.name().equals(names.get(i))) {
+              replies[i] = reply.apply(Optional.of(next.value()));
+              next = found.hasNext() ? found.next() : null;
+            } else {
+              replies[i] = reply.apply(Optional.empty());
+            }
+          }
+          return ReplyValue.array(replies);
         });
   }
 
@@ -72,6 +77,10 @@ public record CollectionCall(Arguments in, CollectionType type) {
   public StepPlan one(Function<Optional<Bytes>, ReplyValue> reply) {
     return query(
         new ElementQuery.Named(List.of(in.argument(2))),
-        answers -> reply.apply(answers.elements(0).stream().map(Element::value).findFirst()));
+        answers -> {
+          List<Element> found = answers.elements(0);
+          return reply.apply(
+              found.isEmpty() ? Optional.empty() : Optional.of(found.getFirst().value()));
+        });
   }
 }

@@ -176,14 +176,20 @@ final class History {
    */
   void trim() {
     long kept = watched ? capacity : Math.min(capacity, Math.max(BEFORE_WATCH, capacity / 4));
-    while (ring.size() > 0 && (bytes + strings.bytes() > kept || ring.get(0).revision() < first)) {
-      long dropped = ring.get(0).revision();
-      while (ring.size() > 0 && ring.get(0).revision() == dropped) {
-        bytes -= weight(ring.get(0));
-        ring.removeFirst();
+    long dropped = Long.MIN_VALUE;
+    while (ring.size() > 0) {
+      HistoryRecord oldest = ring.get(0);
+      long revision = oldest.revision();
+      if (revision >= first && bytes + strings.bytes() <= kept) {
+        return;
       }
-      first = Math.max(first, dropped + 1);
-      strings.trim(first);
+      bytes -= weight(oldest);
+      ring.removeFirst();
+      if (revision != dropped) {
+        dropped = revision;
+        first = Math.max(first, dropped + 1); // so the rest of the revision goes too
+        strings.trim(first);
+      }
     }
   }
 

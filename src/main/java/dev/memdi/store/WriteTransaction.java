@@ -52,7 +52,7 @@ final class WriteTransaction {
 
   private final LoopBudget budget = new LoopBudget();
   private final KeyAccesses accesses = new KeyAccesses();
-  private final List<Key> used = new ArrayList<>(); // by the current step
+  private List<Key> used = new ArrayList<>(); // by the current step
   private boolean touches = true; // whether that step is a use; the creation of a key always is
   private final List<Runnable> givenUses = new ArrayList<>(); // they override this write's access
   private WriteBounds bounds = WriteBounds.WIDEST;
@@ -91,6 +91,7 @@ final class WriteTransaction {
     if (bounds != within) {
       bounds = within;
       changes = new ArrayList<>(changes);
+      used = new ArrayList<>(used);
       elements.renew();
     }
     index = atIndex;

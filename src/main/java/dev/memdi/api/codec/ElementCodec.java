@@ -168,8 +168,11 @@ final class ElementCodec {
   }
 
   static List<Element> takeElements(ByteReader in) {
-    return in.takeList(
-        "elements", DecodeBudget.STRING, () -> new Element(in.takeBytes(), in.takeBytes()));
+    Element[] elements = new Element[in.takeCount("elements", DecodeBudget.STRING)];
+    for (int i = 0; i < elements.length; i++) {
+      elements[i] = new Element(in.takeBytes(), in.takeBytes());
+    }
+    return List.of(elements); // so that an edit need not copy it
   }
 
   /** Like {@link #takeElements}, for a result that may wait for its client. */

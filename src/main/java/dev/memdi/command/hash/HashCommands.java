@@ -21,7 +21,6 @@ import dev.memdi.command.StepAnswers;
 import dev.memdi.command.StepPlan;
 import dev.memdi.command.string.NumberCommands;
 import java.math.BigDecimal;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -137,11 +136,11 @@ public final class HashCommands {
     if (in.size() % 2 != 0) {
       throw CommandException.arity(in.command());
     }
-    List<Element> fields = new ArrayList<>();
-    for (int i = 2; i < in.size(); i += 2) {
-      fields.add(new Element(in.argument(i), in.argument(i + 1)));
+    Element[] fields = new Element[in.size() / 2 - 1];
+    for (int i = 0; i < fields.length; i++) {
+      fields[i] = new Element(in.argument(2 * i + 2), in.argument(2 * i + 3));
     }
-    return new ElementEdit.Put(fields, true);
+    return new ElementEdit.Put(List.of(fields), true);
   }
 
   private static StepPlan all(CollectionCall hash, boolean values, Function<Element, Bytes> part) {

@@ -81,6 +81,9 @@ public final class ExpiryCommands {
   }
 
   private static Step.When when(Arguments in) {
+    if (in.size() == 3) {
+      return Step.When.ALWAYS;
+    }
     Set<String> options = new LinkedHashSet<>();
     for (int at = 3; at < in.size(); at++) {
       String option = in.option(at);
@@ -105,7 +108,7 @@ public final class ExpiryCommands {
     if (options.contains("NX")) {
       return Step.When.NONE;
     }
-    return options.contains("XX") ? Step.When.SOME : Step.When.ALWAYS;
+    return Step.When.SOME;
   }
 
   private static StepPlan persist(Arguments in) {
@@ -115,7 +118,7 @@ public final class ExpiryCommands {
 
   private static StepPlan ttl(Arguments in, TtlUnit unit, boolean absolute) {
     Step peek = new Step.Peek(in.key(1));
-    long asked = in.epochMillis();
+    long asked = absolute ? in.epochMillis() : 0;
     // The exact answer comes through the log, which a client that reads locally does not want.
     boolean exact = absolute && in.context().hasLeaders() && in.context().readsAtLeaders();
     return StepPlan.one(
@@ -124,9 +127,8 @@ public final class ExpiryCommands {
           if (!(answers.result(0) instanceof Result.Found found)) {
             return ReplyValue.integer(-2);
           }
-          long base = absolute ? asked : 0;
           return ReplyValue.integer(
-              found.ttl().map(ttl -> unit.fromMillis(base + ttl.toMillis())).orElse(-1L));
+              found.ttl().isEmpty() ? -1 : unit.fromMillis(asked + found.ttl().get().toMillis()));
         });
   }
 }

@@ -1,6 +1,5 @@
 package dev.memdi.command.registry;
 
-import dev.memdi.api.Bytes;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Key;
 import dev.memdi.api.Step;
@@ -65,8 +64,7 @@ public final class KeyLookups {
 
   private static boolean has(CommandCall call, int from, String option) {
     for (int at = from; at < call.words().size(); at++) {
-      Bytes word = call.words().get(at);
-      if (word.length() == option.length() && Arguments.lower(word).equals(option)) {
+      if (Arguments.is(call.words().get(at), option)) {
         return true;
       }
     }

@@ -51,7 +51,7 @@ public final class NumberCommands {
   }
 
   public static ReplyValue integerSum(StepAnswers answers) {
-    return ReplyValue.integer(Long.parseLong(answers.updated(0).utf8()));
+    return ReplyValue.integer(Numbers.parse(answers.updated(0)));
   }
 
   private static StepPlan decrby(Arguments in) {

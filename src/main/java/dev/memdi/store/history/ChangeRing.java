@@ -73,7 +73,7 @@ public final class ChangeRing {
   }
 
   public void removeFirst() {
-    if (get(0).isLarge()) {
+    if (!large.isEmpty() && get(0).isLarge()) {
       large.remove(place(0));
     }
     head = (head + 1) & (places.length - 1);
