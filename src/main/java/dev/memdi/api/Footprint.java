@@ -1,9 +1,9 @@
 package dev.memdi.api;
 
 /**
- * Calculates the memory that a key takes in the table of each replica. That is one array, and a
- * second one for a key with a TTL, by which it is found when it expires. Its places in the nodes of
- * the table's tree, about 8 to 32 bytes each, are not included.
+ * Calculates the memory that a key takes in the table of each replica. That is one array, and for a
+ * key with a TTL the packed entry by which it is found when it expires. The array's place in a node
+ * of the table's tree, about 8 to 32 bytes, is not included.
  */
 @Internal
 public final class Footprint {
@@ -14,6 +14,9 @@ public final class Footprint {
   public static final int COLLECTION = 1 + Long.BYTES;
 
   private static final int DEADLINE = Long.BYTES;
+
+  /** The most that a long key's entry among the deadlines takes for an array of its own. */
+  private static final int UNPACKED = 48;
 
   /** The JVM's header of an array, with default settings. */
   private static final int ARRAY_HEAD = 16;
@@ -30,8 +33,9 @@ public final class Footprint {
    * @param mortal whether it has a TTL
    */
   public static long of(int key, int value, boolean mortal) {
-    long head = mortal ? HEAD + DEADLINE : HEAD;
-    return onHeap(head + key + value) + (mortal ? onHeap(head + key) : 0);
+    long cell = onHeap((long) HEAD + key + value);
+    // The entry shares about as much of its deadline as its header takes. Its leaf adds a sixth.
+    return mortal ? cell + 2 * DEADLINE + key + Math.min(key / 6, UNPACKED) : cell;
   }
 
   /** The size of an array of {@code bytes} bytes. */

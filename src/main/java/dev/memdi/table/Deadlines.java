@@ -68,7 +68,7 @@ public final class Deadlines {
 
   /** Deadlines in the heap. */
   public Deadlines() {
-    this(new BPlusTree());
+    this(BPlusTree.packed());
   }
 
   Deadlines(BPlusTree tree) {

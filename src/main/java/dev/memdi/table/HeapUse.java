@@ -2,7 +2,7 @@ package dev.memdi.table;
 
 import dev.memdi.api.Footprint;
 
-/** Estimates the heap that a key takes with its places in the trees, and that of a large array. */
+/** Estimates the heap that a key takes with its place in the tree, and that of a large array. */
 public final class HeapUse {
   /** A reference and four bytes of the key, in a leaf that is about two thirds full. */
   private static final int PLACE = 12;
@@ -15,8 +15,7 @@ public final class HeapUse {
   public static long of(StoredValue stored) {
     int key = Cell.keyLength(stored.cell());
     boolean hasDeadline = stored.nextDeadline() != StoredValue.NO_DEADLINE;
-    long places = hasDeadline ? 2 * PLACE : PLACE;
-    return places + inRegions(Footprint.of(key, stored.length(), hasDeadline), REGION);
+    return PLACE + inRegions(Footprint.of(key, stored.length(), hasDeadline), REGION);
   }
 
   /**

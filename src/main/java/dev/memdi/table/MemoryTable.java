@@ -15,7 +15,7 @@ public final class MemoryTable extends Table {
       long footprint, long timedHashes, List<Long> ttls, BPlusTree.View deadlines) {}
 
   private static final class SummaryBuilder {
-    private final BPlusTree deadlines = new BPlusTree();
+    private final BPlusTree deadlines = BPlusTree.packed();
     private final TtlCounts ttls = new TtlCounts();
     private long footprint;
     private long timedHashes;
@@ -86,7 +86,7 @@ public final class MemoryTable extends Table {
 
   /** {@code heapOfArray} gives the heap that a large element of that length takes. */
   public MemoryTable(LongUnaryOperator heapOfArray) {
-    this(new BPlusTree(), heapOfArray);
+    this(BPlusTree.packed(), heapOfArray);
   }
 
   private MemoryTable(BPlusTree deadlineTree, LongUnaryOperator heapOfArray) {

@@ -15,10 +15,8 @@ class FootprintTest {
       for (int value = 0; value < 20; value++) {
         assertThat(Footprint.of(key, value, false))
             .isEqualTo(onHeap(stored(key, value, StoredValue.NO_DEADLINE)));
-        assertThat(Footprint.of(key, value, true))
-            .isEqualTo(
-                onHeap(stored(key, value, DEADLINE))
-                    + onHeap(Deadlines.stored(new byte[key], DEADLINE)));
+        long entry = Footprint.of(key, value, true) - onHeap(stored(key, value, DEADLINE));
+        assertThat(entry).isEqualTo(Deadlines.entry(new byte[key], DEADLINE).length + key / 6);
       }
     }
   }

@@ -65,7 +65,7 @@ class IntrospectionTest {
       client.call("SET", "k".repeat(16), "v".repeat(100));
       assertThat(client.call("MEMORY", "USAGE", "k".repeat(16))).isEqualTo(":144");
       client.call("EXPIRE", "k".repeat(16), "100");
-      assertThat(client.call("MEMORY", "USAGE", "k".repeat(16), "SAMPLES", "0")).isEqualTo(":208");
+      assertThat(client.call("MEMORY", "USAGE", "k".repeat(16), "SAMPLES", "0")).isEqualTo(":178");
       assertThat(client.call("MEMORY", "USAGE", "none")).isEqualTo("nil");
     }
   }
