@@ -29,6 +29,7 @@ public final class BPlusTree implements RankedCells {
   public static final class View implements RankedCells {
     private final TreeNode root;
     private final long padding;
+    private volatile @Nullable PrefixCache counted; // the last prefix that took two descents
 
     private View(TreeNode root, long padding) {
       this.root = root;
@@ -42,6 +43,24 @@ public final class BPlusTree implements RankedCells {
     @Override
     public long count() {
       return root.count();
+    }
+
+    @Override
+    public long countBetween(byte[] from, byte @Nullable [] to) {
+      return root.countBetween(from, to);
+    }
+
+    @Override
+    public long count(byte[] prefix) {
+      PrefixCache cache = counted;
+      if (cache != null && cache.isOf(prefix)) {
+        return cache.count();
+      }
+      long count = RankedCells.super.count(prefix);
+      if (count > PackedLeaf.FULL_SIZE) { // else the write would cost other readers more
+        counted = new PrefixCache(prefix, count);
+      }
+      return count;
     }
 
     @Override
@@ -106,6 +125,7 @@ public final class BPlusTree implements RankedCells {
 
   private final boolean packed;
   private final LongUnaryOperator heapOfArray;
+  private final Cursor cursor = new Cursor();
   private Object owner = new Object();
   private TreeNode root;
   private long padding;
@@ -167,20 +187,44 @@ public final class BPlusTree implements RankedCells {
   }
 
   @Override
-  public @Nullable StoredValue end(byte[] prefix, boolean last) {
-    PrefixCache cache = recent;
-    if (cache == null || !cache.isOf(prefix) || cache.count() == 0) {
-      return RankedCells.super.end(prefix, last);
-    }
-    if (cache.end(last) == null) {
-      cache.setEnd(last, last ? RankedCells.super.end(prefix, true) : root.ceiling(prefix));
-    }
-    return cache.end(last);
+  public long countBetween(byte[] from, byte @Nullable [] to) {
+    TreeNode leaf = to == null ? null : cursor.leafWith(root, from, to);
+    return (leaf == null ? root : leaf).countBetween(from, to);
   }
 
   @Override
+  public @Nullable StoredValue end(byte[] prefix, boolean last) {
+    PrefixCache cache = recent != null && recent.isOf(prefix) ? recent : null;
+    StoredValue end = cache == null ? null : cache.end(last);
+    if (end != null) {
+      return end;
+    }
+    byte[] bound = last ? OrderedCells.behind(prefix) : prefix;
+    if (bound == null) {
+      return RankedCells.super.end(prefix, last);
+    }
+    end = root.nearest(cursor.pathTo(root, bound), bound, last);
+    if (end == null || !Cell.startsWith(end.cell(), prefix)) {
+      return null;
+    }
+    if (cache != null) {
+      cache.setEnd(last, end);
+    }
+    return end;
+  }
+
+  /** After a removal, the cursor's leaf usually has another entry with the prefix. */
+  @Override
   public boolean isEmpty(byte[] prefix) {
-    return count(prefix) == 0;
+    if (recent != null && recent.isOf(prefix)) {
+      return recent.count() == 0;
+    }
+    if (lastCell != null && Cell.compare(lastCell, prefix) < 0) {
+      return true;
+    }
+    TreeNode leaf = cursor.leaf(root);
+    StoredValue near = leaf == null ? null : leaf.nearest(Cursor.NOWHERE, prefix, false);
+    return (near == null || !Cell.startsWith(near.cell(), prefix)) && end(prefix, false) == null;
   }
 
   /** The sum of the weights of all entries. */
@@ -231,7 +275,12 @@ public final class BPlusTree implements RankedCells {
 
   @Override
   public @Nullable StoredValue get(byte[] key) {
-    return root.get(key);
+    return (packed ? cursor.moveTo(root, key) : cursor.descend(root, key)).get(key);
+  }
+
+  /** The next element is often in the same leaf. The next key is not, except after its read. */
+  private long pathTo(byte[] key) {
+    return packed ? cursor.pathTo(root, key) : cursor.leave(root, key);
   }
 
   /** Returns the previous value. */
@@ -248,7 +297,8 @@ public final class BPlusTree implements RankedCells {
     if (order < 0) {
       rootWithSpaceFor(stored).putLast(stored.cell(), highest);
     } else {
-      before = rootWithSpaceFor(stored).put(key, stored.cell());
+      TreeNode top = rootWithSpaceFor(stored);
+      before = top.put(pathTo(key), key, stored.cell());
     }
     padding += paddingOf(stored) - paddingOf(before);
     if (order <= 0) {
@@ -332,11 +382,11 @@ public final class BPlusTree implements RankedCells {
 
   /** Returns the previous value. */
   public @Nullable StoredValue remove(byte[] key) {
-    if (!root.isOwnedBy(owner) && root.get(key) == null) {
+    if (!root.isOwnedBy(owner) && get(key) == null) {
       return null; // before anything is copied needlessly
     }
     root = root.ownedBy(owner);
-    StoredValue before = root.remove(key);
+    StoredValue before = root.remove(pathTo(key), key);
     padding -= paddingOf(before);
     if (lastCell != null && Cell.compare(lastCell, key) == 0) {
       lastCell = null;
@@ -355,12 +405,12 @@ public final class BPlusTree implements RankedCells {
    * little more than removing two, because nodes between them are dropped as a whole.
    */
   public void removeRange(byte[] from, byte[] to) {
-    long first = root.rank(from);
-    long end = root.rank(to);
-    if (first >= end) {
+    if (countBetween(from, to) <= 0) {
       return; // before anything is copied needlessly
     }
-    subtractPadding(first, end);
+    if (padding > 0) {
+      subtractPadding(root.rank(from), root.rank(to));
+    }
     root = root.ownedBy(owner);
     root.removeRange(from, to);
     recent = null;

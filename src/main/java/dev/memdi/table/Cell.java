@@ -205,6 +205,11 @@ public final class Cell {
         && Arrays.equals(cell, at, at + key.length, key, 0, key.length);
   }
 
+  static boolean startsWith(byte[] cell, byte[] prefix) {
+    return keyLength(cell) >= prefix.length
+        && KeyOrder.common(cell, keyAt(cell), prefix, 0, prefix.length) == prefix.length;
+  }
+
   /** Compares the first {@code length} bytes of a key and of the cell's key. */
   static int compareStart(byte[] key, byte[] cell, int length) {
     return -KeyOrder.compare(cell, keyAt(cell), length, key, length);

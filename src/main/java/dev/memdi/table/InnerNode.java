@@ -72,26 +72,29 @@ final class InnerNode extends CellNode {
   }
 
   @Override
-  @Nullable StoredValue ceiling(byte[] key) {
-    StoredValue found = null;
-    for (int at = childOf(key); found == null && at <= size; at++) {
-      found = child(at).ceiling(key);
+  @Nullable StoredValue nearest(long path, byte[] key, boolean below) {
+    int at = childOf(path, key);
+    StoredValue found = child(at).nearest(Cursor.rest(path), key, below);
+    while (found == null && (below ? --at >= 0 : ++at <= size)) {
+      found = child(at).nearest(Cursor.NOWHERE, key, below);
     }
     return found;
   }
 
   @Override
-  @Nullable StoredValue put(byte[] key, byte[] cell) {
-    int at = childOf(key);
+  @Nullable StoredValue put(long path, byte[] key, byte[] cell) {
+    int at = childOf(path, key);
     TreeNode child = ownChild(at);
+    long rest = Cursor.rest(path);
     if (child.isFull()) {
+      rest = Cursor.NOWHERE;
       splitChild(at, child, key);
       if (Cell.compare(cells[at], key) <= 0) {
         at++;
       }
       child = child(at);
     }
-    StoredValue before = child.put(key, cell);
+    StoredValue before = child.put(rest, key, cell);
     weight += BPlusTree.weight(cell);
     if (before == null) {
       addToCount(at, 1);
@@ -118,10 +121,10 @@ final class InnerNode extends CellNode {
   }
 
   @Override
-  @Nullable StoredValue remove(byte[] key) {
-    int at = childOf(key);
+  @Nullable StoredValue remove(long path, byte[] key) {
+    int at = childOf(path, key);
     TreeNode child = ownChild(at);
-    StoredValue before = child.remove(key);
+    StoredValue before = child.remove(Cursor.rest(path), key);
     if (before == null) {
       return null;
     }
@@ -168,21 +171,27 @@ final class InnerNode extends CellNode {
     }
   }
 
-  /** Call it after children were added, dropped or moved. */
-  private void recount() {
-    for (int i = 0; counts != null && i <= size; i++) {
+  /** Call it for the children that are new here, or were split or merged. */
+  private void recount(int first, int last) {
+    for (int i = first; counts != null && i <= last; i++) {
       counts[i] = child(i).count();
+    }
+  }
+
+  /** The counts move too, since reading each child again would miss the cache. */
+  private void moveChildren(int from, int to) {
+    System.arraycopy(children, from, children, to, size + 1 - from);
+    if (counts != null) {
+      System.arraycopy(counts, from, counts, to, size + 1 - from);
     }
   }
 
   /** Drops children, each with the key before it; the first one with the key behind it. */
   private void dropChildren(int from, int to) {
-    int kept = size + 1 - to;
-    System.arraycopy(children, to, children, from, kept);
-    Arrays.fill(children, from + kept, size + 1, null);
+    moveChildren(to, from);
+    Arrays.fill(children, size + 1 - (to - from), size + 1, null);
     int key = Math.max(from - 1, 0);
     removeCells(key, key + to - from);
-    recount();
   }
 
   @Override
@@ -244,6 +253,20 @@ final class InnerNode extends CellNode {
   }
 
   @Override
+  long countBetween(byte[] from, byte @Nullable [] to) {
+    int first = childOf(from);
+    int last = to == null ? size : childOf(to);
+    if (first >= last) {
+      return child(first).countBetween(from, to);
+    }
+    long sum = (to == null ? countOf(last) : child(last).rank(to)) - child(first).rank(from);
+    for (int i = first; i < last; i++) {
+      sum += countOf(i);
+    }
+    return sum;
+  }
+
+  @Override
   long countWithin(long limit) {
     long within = 0;
     long rest = limit;
@@ -294,7 +317,7 @@ final class InnerNode extends CellNode {
     count -= right.count;
     weight -= right.weight;
     truncateCells(at);
-    right.recount();
+    right.recount(0, right.size);
     return right;
   }
 
@@ -303,10 +326,10 @@ final class InnerNode extends CellNode {
     int middle = child.splitPoint(key);
     byte[] separator = child.separator(middle);
     TreeNode right = child.split(middle);
-    System.arraycopy(children, at + 1, children, at + 2, size - at);
+    moveChildren(at + 1, at + 2);
     children[at + 1] = right;
     insertCell(at, separator);
-    recount();
+    recount(at, at + 1);
   }
 
   /** Drops a child that is empty, and merges a sparse one with a neighbour if both fit in one. */
@@ -321,6 +344,7 @@ final class InnerNode extends CellNode {
     for (int left = Math.max(at - 1, 0); left <= at && left < size; left++) {
       if (child(left).fits(child(left + 1))) {
         ownChild(left).append(cells[left], child(left + 1));
+        recount(left, left);
         dropChildren(left + 1, left + 2);
         return;
       }
@@ -340,7 +364,11 @@ final class InnerNode extends CellNode {
     appendCells(other, 0, other.size);
     count += other.count;
     weight += other.weight;
-    recount();
+    recount(size - other.size, size);
+  }
+
+  private int childOf(long path, byte[] key) {
+    return Cursor.child(path) >= 0 ? Cursor.child(path) : childOf(key);
   }
 
   /** The child that a key belongs to, which the owner may change. */

@@ -37,13 +37,13 @@ final class LeafNode extends CellNode {
   }
 
   @Override
-  @Nullable StoredValue ceiling(byte[] key) {
-    int at = below(key);
-    return at < size ? StoredValue.at(cells[at]) : null;
+  @Nullable StoredValue nearest(long path, byte[] key, boolean below) {
+    int at = below(key) - (below ? 1 : 0);
+    return at >= 0 && at < size ? StoredValue.at(cells[at]) : null;
   }
 
   @Override
-  @Nullable StoredValue put(byte[] key, byte[] cell) {
+  @Nullable StoredValue put(long path, byte[] key, byte[] cell) {
     int at = find(key);
     weight += BPlusTree.weight(cell);
     if (at >= 0) {
@@ -63,7 +63,7 @@ final class LeafNode extends CellNode {
   }
 
   @Override
-  @Nullable StoredValue remove(byte[] key) {
+  @Nullable StoredValue remove(long path, byte[] key) {
     int at = find(key);
     if (at < 0) {
       return null;

@@ -254,7 +254,7 @@ public final class MemoryTable extends Table {
 
     @Override
     public Removed removeRange(byte[] from, byte[] to) {
-      long count = elementTree.rank(to) - elementTree.rank(from);
+      long count = elementTree.countBetween(from, to);
       if (count <= CellNode.CAPACITY) {
         return super.removeRange(from, to); // after a view, writes would have to copy nodes
       }

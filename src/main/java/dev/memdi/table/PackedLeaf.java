@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PackedLeaf extends TreeNode {
   private static final int FULL_BYTES = 2048;
-  private static final int FULL_SIZE = 256;
+  static final int FULL_SIZE = 256;
   private static final int MAX_IN_GROUP = 20;
 
   /** The longest key of a large entry that the array repeats, so that searches skip the cell. */
@@ -252,17 +252,20 @@ final class PackedLeaf extends TreeNode {
   }
 
   @Override
-  @Nullable StoredValue ceiling(byte[] key) {
+  @Nullable StoredValue nearest(long path, byte[] key, boolean below) {
     int at = (int) search(key);
+    if (below) {
+      return index(at) > 0 ? StoredValue.at(cellAt(index(at) - 1)) : null;
+    }
     return index(at) < size ? StoredValue.at(cell(at, key, 0)) : null;
   }
 
   @Override
-  @Nullable StoredValue put(byte[] key, byte[] cell) {
-    return put(search(key), key, cell);
+  @Nullable StoredValue put(long path, byte[] key, byte[] cell) {
+    return putAt(search(key), key, cell);
   }
 
-  private @Nullable StoredValue put(long found, byte[] key, byte[] cell) {
+  private @Nullable StoredValue putAt(long found, byte[] key, byte[] cell) {
     int at = (int) found;
     weight += BPlusTree.weight(cell);
     if (found < 0) {
@@ -291,12 +294,12 @@ final class PackedLeaf extends TreeNode {
   void putLast(byte[] cell, byte @Nullable [] previous) {
     byte[] key = Cell.key(cell);
     if (previous == null || size == 0) {
-      put(key, cell);
+      putAt(search(key), key, cell);
       return;
     }
     int longest = Math.min(Math.min(key.length, Cell.keyLength(previous)), MAX_LENGTH);
     int shared = KeyOrder.common(previous, Cell.keyAt(previous), key, 0, longest);
-    put(between(position(used, size), shared, 0), key, cell);
+    putAt(between(position(used, size), shared, 0), key, cell);
   }
 
   /** Adds a small entry that shares {@code common} bytes with the last one. Returns its weight. */
@@ -434,7 +437,7 @@ final class PackedLeaf extends TreeNode {
   }
 
   @Override
-  @Nullable StoredValue remove(byte[] key) {
+  @Nullable StoredValue remove(long path, byte[] key) {
     long found = search(key);
     if (found >= 0) {
       return null;
@@ -446,7 +449,11 @@ final class PackedLeaf extends TreeNode {
 
   @Override
   void removeRange(byte[] from, byte[] to) {
-    cut(index((int) search(from)), index((int) search(to)));
+    int first = (int) search(from);
+    int end = index((int) search(to));
+    if (index(first) < end) {
+      cut(first, end, to);
+    }
   }
 
   private void cut(int first, int end) {
@@ -455,8 +462,11 @@ final class PackedLeaf extends TreeNode {
     }
   }
 
-  /** Removes the entries from a position on and before the index {@code end}. */
-  private void cut(int position, int end, byte[] lastKey) {
+  /**
+   * Removes the entries from a position on and before the index {@code end}. {@code prefix} begins
+   * with what the entry at that index shares.
+   */
+  private void cut(int position, int end, byte[] prefix) {
     int first = index(position);
     int behind = position;
     int shared = MAX_LENGTH;
@@ -477,7 +487,7 @@ final class PackedLeaf extends TreeNode {
       groups = Arrays.copyOf(groups, groups.length - (last + 1 - kept));
     }
     shared = end < size ? Math.min(shared, shared(header(behind))) : 0;
-    spliceBefore(offset(position), behind, 0, first - end, shared, lastKey);
+    spliceBefore(offset(position), behind, 0, first - end, shared, prefix);
     groups[0] = 0; // it may have been a later group
     if (large != null) {
       unshared = null;

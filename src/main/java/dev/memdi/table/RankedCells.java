@@ -1,5 +1,7 @@
 package dev.memdi.table;
 
+import org.jspecify.annotations.Nullable;
+
 /** Entries that are also found by rank, so that counts and weights need no scan. */
 public interface RankedCells extends OrderedCells {
   /** The number of all entries. */
@@ -7,6 +9,9 @@ public interface RankedCells extends OrderedCells {
 
   /** The number of keys below {@code key}. */
   long rank(byte[] key);
+
+  /** The number of keys from {@code from} on and before {@code to}, if that is given. */
+  long countBetween(byte[] from, byte @Nullable [] to);
 
   /** The sum of the weights of the first {@code rank} entries. */
   long weightOf(long rank);
@@ -19,31 +24,26 @@ public interface RankedCells extends OrderedCells {
 
   @Override
   default long rank(byte[] prefix, byte[] key) {
-    return rank(key) - rank(prefix);
+    return countBetween(prefix, key);
   }
 
   @Override
   default long count(byte[] prefix) {
-    return rankBehind(prefix) - rank(prefix);
+    return countBetween(prefix, OrderedCells.behind(prefix));
   }
 
   @Override
   default void select(byte[] prefix, long[] ranks, BPlusTree.Visitor visitor) {
     long first = rank(prefix);
-    long count = rankBehind(prefix) - first;
+    long count = count() - first;
     boolean[] continues = {true};
     for (int i = 0; i < ranks.length && ranks[i] < count && continues[0]; i++) {
       scan(
           first + ranks[i],
           stored -> {
-            continues[0] = visitor.visit(stored);
+            continues[0] = Cell.startsWith(stored.cell(), prefix) && visitor.visit(stored);
             return false;
           });
     }
-  }
-
-  private long rankBehind(byte[] prefix) {
-    byte[] behind = OrderedCells.behind(prefix);
-    return behind == null ? count() : rank(behind);
   }
 }

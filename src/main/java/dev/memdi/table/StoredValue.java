@@ -187,8 +187,7 @@ public final class StoredValue {
   }
 
   public boolean startsWith(Bytes prefix) {
-    return Cell.keyLength(cell) >= prefix.length()
-        && Cell.compareStart(prefix.array(), cell, prefix.length()) == 0;
+    return Cell.startsWith(cell, prefix.array());
   }
 
   public long revision() {

@@ -2,7 +2,10 @@ package dev.memdi.table;
 
 import org.jspecify.annotations.Nullable;
 
-/** A node of a {@link BPlusTree}, with keys in order. */
+/**
+ * A node of a {@link BPlusTree}, with keys in order. A {@code path} has the children that lead to
+ * the key, as far as a {@link Cursor} knows them.
+ */
 abstract sealed class TreeNode permits CellNode, PackedLeaf {
   /** The tree that may change this node; for all others it is immutable. */
   final Object owner;
@@ -16,11 +19,11 @@ abstract sealed class TreeNode permits CellNode, PackedLeaf {
 
   abstract @Nullable StoredValue get(byte[] key);
 
-  /** The first entry that is not below the key. */
-  abstract @Nullable StoredValue ceiling(byte[] key);
+  /** The last entry that is below the key, or else the first one that is not. */
+  abstract @Nullable StoredValue nearest(long path, byte[] key, boolean below);
 
   /** Returns the previous value. Only for the owner, and not for a full node. */
-  abstract @Nullable StoredValue put(byte[] key, byte[] cell);
+  abstract @Nullable StoredValue put(long path, byte[] key, byte[] cell);
 
   /**
    * Adds a key above all others. Only for the owner, and not for a full node.
@@ -30,7 +33,7 @@ abstract sealed class TreeNode permits CellNode, PackedLeaf {
   abstract void putLast(byte[] cell, byte @Nullable [] previous);
 
   /** Returns the previous value. Only for the owner. */
-  abstract @Nullable StoredValue remove(byte[] key);
+  abstract @Nullable StoredValue remove(long path, byte[] key);
 
   /** Removes the keys from {@code from} on and before {@code to}. Only for the owner. */
   abstract void removeRange(byte[] from, byte[] to);
@@ -54,6 +57,11 @@ abstract sealed class TreeNode permits CellNode, PackedLeaf {
 
   /** The number of keys in this subtree. */
   abstract long count();
+
+  /** The number of keys from {@code from} on and before {@code to}, if that is given. */
+  long countBetween(byte[] from, byte @Nullable [] to) {
+    return (to == null ? count() : rank(to)) - rank(from);
+  }
 
   /** The weight of all entries in this subtree. */
   abstract long weight();

@@ -50,6 +50,9 @@ class BPlusTreePropertyTest {
     for (int step = 0; step < steps; step++) {
       boolean growing = step < steps / 2; // and shrinking afterwards
       Bytes key = keys.apply(random);
+      if (step % 2 == 0) { // else the cursor is at the key of the step before
+        assertThat(tree.get(key.array())).isEqualTo(model.get(key));
+      }
       if (random.nextInt(10) < (growing ? 8 : 2)) {
         StoredValue stored =
             StoredValue.of(key, Bytes.wrap(new byte[random.nextInt(4)]), step, deadline(random));

@@ -44,6 +44,9 @@ class PackedTreePropertyTest {
     int steps = 1 + random.nextInt(random.nextBoolean() ? 500 : 12_000);
     for (int step = 0; step < steps; step++) {
       Bytes key = key();
+      if (step % 3 == 0) { // leaves the cursor at the key, or near it
+        checkPrefix(tree, step % 2 == 0 ? key : near(model, key), model);
+      }
       if (random.nextInt(10) < (step < steps / 2 ? 9 : 2)) {
         Bytes value = Bytes.wrap(bytes(random.nextInt(longestValue + 1), 256));
         StoredValue plain = StoredValue.of(key, value, 0, StoredValue.NO_DEADLINE);
@@ -107,9 +110,23 @@ class PackedTreePropertyTest {
     keys.forEach(key -> same(tree.get(key.array()), model.get(key)));
   }
 
-  private static void checkEnds(BPlusTree tree, Bytes prefix, TreeMap<Bytes, StoredValue> model) {
+  private void checkPrefix(RankedCells cells, Bytes key, TreeMap<Bytes, StoredValue> model) {
+    Bytes prefix = Bytes.copyOf(key.array(), 0, Math.max(0, key.length() - random.nextInt(2)));
+    List<StoredValue> first =
+        model.tailMap(prefix).values().stream()
+            .takeWhile(stored -> stored.key().startsWith(prefix))
+            .limit(3)
+            .toList();
+    int rank = random.nextInt(3);
+    same(cells.at(prefix.array(), rank), rank < first.size() ? first.get(rank) : null);
+    checkEnds(cells, prefix, model);
+    same(cells.rank(prefix.array(), key.array()), (long) model.subMap(prefix, key).size());
+  }
+
+  private static void checkEnds(RankedCells tree, Bytes prefix, TreeMap<Bytes, StoredValue> model) {
     byte[] behind = OrderedCells.behind(prefix.array());
     var range = behind == null ? model.tailMap(prefix) : model.subMap(prefix, Bytes.wrap(behind));
+    same(tree.isEmpty(prefix.array()), range.isEmpty());
     same(tree.end(prefix.array(), false), range.isEmpty() ? null : range.firstEntry().getValue());
     same(tree.end(prefix.array(), true), range.isEmpty() ? null : range.lastEntry().getValue());
   }
@@ -146,6 +163,10 @@ class PackedTreePropertyTest {
           visitor -> view.scanBackward(from.array(), to.array(), visitor));
       walks(view, from, to.array(), List.copyOf(range.values()));
       same(view.rank(to.array()) - view.rank(from.array()), (long) range.size());
+      same(view.countBetween(from.array(), to.array()), (long) range.size());
+      checkPrefix(view, from, model);
+      Bytes prefix = Bytes.copyOf(from.array(), 0, Math.min(from.length(), random.nextInt(10)));
+      same(view.count(prefix.array()), countOf(prefix, model));
       List<StoredValue> next = new ArrayList<>();
       view.scan(from.array(), false, stored -> next.add(stored) && next.size() < 3);
       same(next, model.tailMap(from, false).values().stream().limit(3).toList());
