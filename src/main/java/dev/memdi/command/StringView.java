@@ -9,7 +9,7 @@ public interface StringView {
   /** A copy of the bytes from {@code from} on and before {@code to}. Zeros follow the end. */
   byte[] read(int from, int to);
 
-  /** Shows the same bytes in order and without a copy, until the visitor stops. */
+  /** Shows the same bytes in order and without a copy, but may leave out zeros. */
   void visit(int from, int to, Visitor visitor);
 
   /** An object that no other contents have had. Equal contents may have different ones. */
@@ -18,10 +18,9 @@ public interface StringView {
   /** The bytes that its key takes in a table, as {@code MEMORY USAGE} reports them. */
   long footprint();
 
-  /** Gets one part of a string after the other. It must neither change nor keep the array. */
+  /** Gets the part of a string at {@code offset}. It must neither change nor keep the array. */
   interface Visitor {
-    /** The part lies at {@code offset} in the string. Returns whether to continue. */
-    boolean visit(int offset, byte[] array, int at, int count);
+    void visit(int offset, byte[] array, int at, int count);
   }
 
   /** Bytes that replace those from an offset on. */

@@ -1,9 +1,7 @@
 package dev.memdi.table;
 
 import dev.memdi.api.Bytes;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -21,30 +19,20 @@ public record StringPieces(long number, int length, int pieceBytes) {
   /** In place of the code of a collection's type. */
   static final int TYPE = 0;
 
-  private static final int LENGTH_AT = Cell.COLLECTION_BYTES;
-  private static final int PIECE_BYTES_AT = LENGTH_AT + Integer.BYTES;
-  static final int BYTES = PIECE_BYTES_AT + Integer.BYTES;
-
-  private static final VarHandle INT =
-      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
-  private static final VarHandle LONG =
-      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+  static final int BYTES = Cell.COLLECTION_BYTES + 2 * Integer.BYTES;
 
   /** Decodes the value of a key. */
   public static StringPieces at(byte[] array, int at) {
-    return new StringPieces(
-        (long) LONG.get(array, at + 1),
-        (int) INT.get(array, at + LENGTH_AT),
-        (int) INT.get(array, at + PIECE_BYTES_AT));
+    ByteBuffer in = ByteBuffer.wrap(array, at + 1, BYTES - 1);
+    return new StringPieces(in.getLong(), in.getInt(), in.getInt());
   }
 
   /** The entry for a key that holds this string. */
   public StoredValue entry(Bytes key, long revision, long deadline) {
-    byte[] value = new byte[BYTES];
-    LONG.set(value, 1, number);
-    INT.set(value, LENGTH_AT, length);
-    INT.set(value, PIECE_BYTES_AT, pieceBytes);
-    return StoredValue.at(Cell.asCollection(Cell.pack(key.array(), value, revision, deadline)));
+    ByteBuffer out = ByteBuffer.allocate(BYTES);
+    out.put((byte) TYPE).putLong(number).putInt(length).putInt(pieceBytes);
+    return StoredValue.at(
+        Cell.asCollection(Cell.pack(key.array(), out.array(), revision, deadline)));
   }
 
   public StringPieces withLength(int other) {
@@ -53,19 +41,17 @@ public record StringPieces(long number, int length, int pieceBytes) {
 
   /** The key of the piece that has the byte at that offset. */
   public byte[] keyAt(int offset) {
-    byte[] key = new byte[Elements.PREFIX + Integer.BYTES]; // of the part MAIN
-    LONG.set(key, 0, number);
-    INT.set(key, Elements.PREFIX, offset - offset % pieceBytes);
-    return key;
+    byte[] name = ByteBuffer.allocate(Integer.BYTES).putInt(offset - offset % pieceBytes).array();
+    return Elements.key(number, Elements.MAIN, Bytes.wrap(name));
   }
 
   /** The offset at which the piece with that key starts. */
   public static int offsetOf(byte[] key) {
-    return (int) INT.get(key, Elements.PREFIX);
+    return ByteBuffer.wrap(key).getInt(Elements.PREFIX);
   }
 
   public static int offsetOf(StoredValue piece) {
-    return (int) INT.get(piece.cell(), Elements.nameAt(piece));
+    return ByteBuffer.wrap(piece.cell()).getInt(Elements.nameAt(piece));
   }
 
   /** Visits the stored pieces that have bytes from {@code from} on and before {@code to}. */

@@ -27,8 +27,11 @@ final class BitFields {
 
   private record Field(boolean signed, int width, long offset) {
     static Field of(Bytes type, Bytes offset) {
-      boolean signed = begins(type, 'i');
-      long width = signed || begins(type, 'u') ? Numbers.integer(type.from(1)).orElse(0L) : 0;
+      boolean signed = !type.isEmpty() && type.at(0) == 'i';
+      long width =
+          signed || (!type.isEmpty() && type.at(0) == 'u')
+              ? Numbers.integer(type.from(1)).orElse(0L)
+              : 0;
       if (width < 1 || width > (signed ? Long.SIZE : Long.SIZE - 1)) {
         throw new CommandException(
             "ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64 is.");
@@ -36,13 +39,9 @@ final class BitFields {
       return new Field(
           signed,
           (int) width,
-          begins(offset, '#')
+          !offset.isEmpty() && offset.at(0) == '#'
               ? Bitmap.offset(offset.from(1), (int) width)
               : Bitmap.offset(offset, 1));
-    }
-
-    private static boolean begins(Bytes word, char first) {
-      return !word.isEmpty() && word.at(0) == first;
     }
 
     /** The number that the low bits stand for. */
@@ -117,8 +116,7 @@ final class BitFields {
     List<Access> accesses = new ArrayList<>();
     Overflow overflow = Overflow.WRAP;
     for (int at = 2; at < in.size(); ) {
-      String word = in.option(at);
-      if (word.equals("OVERFLOW")) {
+      if (in.option(at).equals("OVERFLOW")) {
         overflow =
             in.choice(
                 at + 1,
@@ -127,13 +125,7 @@ final class BitFields {
         at += 2;
         continue;
       }
-      Verb verb =
-          switch (word) {
-            case "GET" -> Verb.GET;
-            case "SET" -> Verb.SET;
-            case "INCRBY" -> Verb.INCRBY;
-            default -> throw CommandException.syntax();
-          };
+      Verb verb = in.choice(at, Verb.values(), CommandException::syntax);
       int next = at + (verb == Verb.GET ? 3 : 4);
       if (next > in.size()) {
         throw CommandException.syntax();

@@ -14,6 +14,13 @@ final class BitOperations {
   /** These compare the first source with the union of the others. */
   private static final List<String> WITH_OTHERS = List.of("DIFF", "DIFF1", "ANDOR");
 
+  // Truth tables: the results for a left and a right bit of 11, 10, 01 and 00.
+  private static final int AND = 0b1000;
+  private static final int OR = 0b1110;
+  private static final int XOR = 0b0110;
+
+  private static final int BLOCK = 2048;
+
   private BitOperations() {}
 
   /** A write in the logs of memdi 0.2 knows only those of Redis 7. */
@@ -46,18 +53,54 @@ final class BitOperations {
     switch (name) {
       case "AND" -> { // the zeros behind the shortest source decide the rest
         Arrays.fill(result, shortest, length, (byte) 0);
-        Gate.AND.fold(result, others, shortest);
+        fold(result, others, shortest, AND);
       }
-      case "OR", "XOR" -> Gate.valueOf(name).fold(result, others, length);
-      case "NOT" -> Gate.NOT.apply(result, result, length);
+      case "OR", "XOR" -> fold(result, others, length, name.equals("OR") ? OR : XOR);
+      case "NOT" -> apply(result, result, length, 0b0001);
       case "ONE" -> keepThoseInOne(result, others);
       default -> {
         byte[] union = new byte[length];
-        Gate.OR.fold(union, others, length);
-        (name.equals("ANDOR") ? Gate.AND : Gate.valueOf(name)).apply(result, union, length);
+        fold(union, others, length, OR);
+        apply(
+            result,
+            union,
+            length,
+            name.equals("ANDOR") ? AND : name.equals("DIFF") ? 0b0100 : 0b0010);
       }
     }
     return result;
+  }
+
+  /** Copies blocks of both sides, since the JVM vectorizes only if the indexes are equal. */
+  private static void fold(byte[] result, List<StringView> sources, int end, int table) {
+    byte[] left = new byte[Math.min(end, BLOCK)];
+    byte[] right = new byte[left.length];
+    for (StringView source : sources) {
+      int[] next = {0}; // the zeros that a visit leaves out matter only for AND
+      StringView.Visitor folder =
+          (offset, array, at, count) -> {
+            Arrays.fill(result, table == AND ? next[0] : offset, offset, (byte) 0);
+            next[0] = offset + count;
+            for (int done = 0; done < count; done += BLOCK) {
+              int size = Math.min(BLOCK, count - done);
+              System.arraycopy(result, offset + done, left, 0, size);
+              System.arraycopy(array, at + done, right, 0, size);
+              apply(left, right, size, table);
+              System.arraycopy(left, 0, result, offset + done, size);
+            }
+          };
+      source.visit(0, end, folder);
+      Arrays.fill(result, table == AND ? next[0] : end, end, (byte) 0);
+    }
+  }
+
+  /** All functions share this loop, which has neither a branch nor a call. */
+  private static void apply(byte[] left, byte[] right, int count, int table) {
+    for (int i = 0; i < count; i++) {
+      int ifOne = (right[i] & -(table >> 3 & 1)) | (~right[i] & -(table >> 2 & 1));
+      int ifZero = (right[i] & -(table >> 1 & 1)) | (~right[i] & -(table & 1));
+      left[i] = (byte) ((left[i] & ifOne) | (~left[i] & ifZero));
+    }
   }
 
   private static void keepThoseInOne(byte[] result, List<StringView> others) {
@@ -67,60 +110,6 @@ final class BitOperations {
       for (int i = 0; i < source.length; i++) {
         result[i] = (byte) ((result[i] & ~source[i]) | (source[i] & ~seen[i]));
         seen[i] = (byte) (seen[i] | source[i]);
-      }
-    }
-  }
-
-  /** A function of two bits. All share one loop without a branch, which the JVM vectorizes. */
-  private enum Gate {
-    AND(-1, 0, 0, 0),
-    OR(-1, -1, -1, 0),
-    XOR(0, -1, -1, 0),
-    NOT(0, 0, -1, -1),
-    DIFF(0, -1, 0, 0),
-    DIFF1(0, 0, -1, 0);
-
-    private static final int BLOCK = 2048;
-
-    // The results, by the bits that are 1.
-    private final int both;
-    private final int onlyLeft;
-    private final int onlyRight;
-    private final int none;
-
-    Gate(int both, int onlyLeft, int onlyRight, int none) {
-      this.both = both;
-      this.onlyLeft = onlyLeft;
-      this.onlyRight = onlyRight;
-      this.none = none;
-    }
-
-    void apply(byte[] left, byte[] right, int count) {
-      for (int i = 0; i < count; i++) {
-        int ifOne = (right[i] & both) | (~right[i] & onlyLeft);
-        int ifZero = (right[i] & onlyRight) | (~right[i] & none);
-        left[i] = (byte) ((left[i] & ifOne) | (~left[i] & ifZero));
-      }
-    }
-
-    /** Copies blocks of both sides, since the JVM vectorizes only if the indexes are equal. */
-    void fold(byte[] result, List<StringView> sources, int end) {
-      byte[] left = new byte[Math.min(end, BLOCK)];
-      byte[] right = new byte[left.length];
-      for (StringView source : sources) {
-        source.visit(
-            0,
-            Math.min(end, source.length()),
-            (offset, array, at, count) -> {
-              for (int done = 0; done < count; done += BLOCK) {
-                int size = Math.min(BLOCK, count - done);
-                System.arraycopy(result, offset + done, left, 0, size);
-                System.arraycopy(array, at + done, right, 0, size);
-                apply(left, right, size);
-                System.arraycopy(left, 0, result, offset + done, size);
-              }
-              return true;
-            });
       }
     }
   }

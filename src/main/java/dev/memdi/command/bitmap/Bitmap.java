@@ -11,9 +11,9 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -74,49 +74,38 @@ final class Bitmap {
 
   /** At most 64 bits, with a copy of their bytes. They are valid until others are set. */
   final class Bits {
-    private final long offset;
-    private final int width;
+    private final int first; // the offset of the bytes
+    private final int from;
+    private final int to;
     private final byte[] bytes;
 
     private Bits(long offset, int width) {
-      this.offset = offset;
-      this.width = width;
-      int first = index(offset);
-      int end = index(offset + width - 1) + 1;
-      this.bytes = string == null ? new byte[end - first] : string.read(first, end);
-      for (int at = first; at < end && !edits.isEmpty(); at++) {
-        bytes[at - first] = edits.getOrDefault(at, bytes[at - first]);
+      first = index(offset);
+      from = (int) (offset % Byte.SIZE);
+      to = from + width;
+      bytes = read(offset, offset + width);
+      for (int i = 0; i < bytes.length && !edits.isEmpty(); i++) {
+        bytes[i] = edits.getOrDefault(first + i, bytes[i]);
       }
     }
 
     /** They are the low bits of the result. */
     long get() {
       long value = 0;
-      for (int i = 0; i < bytes.length; i++) {
-        value |= shifted(bytes[i] & 0xFF, bitsBehind(i));
+      for (int at = from; at < to; at++) {
+        value = (value << 1) | bit(bytes, at);
       }
-      return value & (-1L >>> (Long.SIZE - width));
+      return value;
     }
 
     /** Writes the low bits of a number. The bitmap must be long enough. */
     void set(long value) {
-      long flips = (get() ^ value) & (-1L >>> (Long.SIZE - width));
-      for (int i = 0; i < bytes.length; i++) {
-        byte flipped = (byte) shifted(flips, -bitsBehind(i));
-        if (flipped != 0) {
-          bytes[i] ^= flipped;
-          edits.put(index(offset) + i, bytes[i]);
+      for (int at = from; at < to; at++) {
+        if (bit(bytes, at) != ((value >>> (to - 1 - at)) & 1)) {
+          bytes[index(at)] ^= (byte) (0x80 >>> (at % Byte.SIZE));
+          edits.put(first + index(at), bytes[index(at)]);
         }
       }
-    }
-
-    /** Negative if that byte has other bits behind these. */
-    private int bitsBehind(int index) {
-      return (int) (offset % Byte.SIZE) + width - Byte.SIZE * (index + 1);
-    }
-
-    private static long shifted(long bits, int left) {
-      return left < 0 ? bits >>> -left : bits << left;
     }
   }
 
@@ -147,84 +136,66 @@ final class Bitmap {
   /** The number of stored ones from {@code from} on and before {@code to}. */
   long count(long from, long to) {
     long[] ones = {0};
-    for (long start = from, end; start < to; start = end) {
-      end = Math.min(to, start + (long) Byte.SIZE * MAX_READ);
-      visit(
-          start,
-          end,
-          (_, array, at, count, head, tail) -> {
-            ones[0] += ones(array, at, count);
-            ones[0] -=
-                Integer.bitCount(array[at] & head) + Integer.bitCount(array[at + count - 1] & tail);
-            return true;
-          });
+    for (long next = from; string != null && next < to; next += (long) Byte.SIZE * MAX_READ) {
+      long start = next;
+      long end = Math.min(to, start + (long) Byte.SIZE * MAX_READ);
+      StringView.Visitor counter =
+          (offset, array, at, count) -> {
+            long shift = (long) Byte.SIZE * (at - offset);
+            long first = Math.max(start + shift, (long) Byte.SIZE * at);
+            ones[0] += ones(array, first, Math.min(end + shift, (long) Byte.SIZE * (at + count)));
+          };
+      string.visit(index(start), index(end - 1) + 1, counter);
     }
     return ones[0];
   }
 
-  private static long ones(byte[] array, int at, int count) {
+  private static int ones(byte[] bytes, long from, long to) {
+    int first = index(from);
+    int last = index(to - 1);
+    int words = (last + 1 - first) / Long.BYTES;
     int ones = 0;
-    int words = count / Long.BYTES;
     for (int i = 0; i < words; i++) {
-      ones += Long.bitCount((long) WORD.get(array, at + i * Long.BYTES));
+      ones += Long.bitCount((long) WORD.get(bytes, first + i * Long.BYTES));
     }
-    for (int i = words * Long.BYTES; i < count; i++) {
-      ones += Integer.bitCount(array[at + i] & 0xFF);
+    for (int i = first + words * Long.BYTES; i <= last; i++) {
+      ones += Integer.bitCount(bytes[i] & 0xFF);
     }
-    return ones;
+    int before = (bytes[first] & 0xFF) >>> (Byte.SIZE - (int) (from % Byte.SIZE));
+    int behind = bytes[last] & (0x7F >>> (int) ((to - 1) % Byte.SIZE));
+    return ones - Integer.bitCount(before) - Integer.bitCount(behind);
   }
 
   /** The first offset in a range that has that stored bit; -1 if there is none. */
   long find(long bit, long from, long to) {
-    long[] found = {-1};
     int step = FIRST_READ;
-    for (long start = from, end; start < to && found[0] < 0; start = end) {
+    for (long start = from, end; start < to; start = end) {
       end = Math.min(to, start + (long) Byte.SIZE * step);
       step = Math.min(2 * step, MAX_READ);
-      visit(
-          start,
-          end,
-          (offset, array, at, count, head, tail) -> {
-            for (int i = 0; i < count; i++) {
-              while (i < count - Long.BYTES && (long) WORD.get(array, at + i) == bit - 1) {
-                i += Long.BYTES;
-              }
-              int outside = (i == 0 ? head : 0) | (i == count - 1 ? tail : 0);
-              int hits = (array[at + i] ^ (int) (bit - 1)) & ~outside & 0xFF;
-              if (hits != 0) {
-                found[0] =
-                    (long) Byte.SIZE * (offset + i) + Integer.numberOfLeadingZeros(hits << 24);
-                return false;
-              }
-            }
-            return true;
-          });
+      byte[] bytes = read(start, end);
+      long first = start % Byte.SIZE;
+      long last = first + end - start;
+      for (long at = first; at < last; at++) {
+        if (at % Byte.SIZE == 0 && bytes[index(at)] == bit - 1) { // skips all equal bytes
+          int next = index(at) + 1;
+          int same = Arrays.mismatch(bytes, next - 1, bytes.length - 1, bytes, next, bytes.length);
+          at = (long) Byte.SIZE * (same < 0 ? bytes.length : next + same) - 1;
+        } else if (bit(bytes, at) == bit) {
+          return start + at - first;
+        }
+      }
     }
-    return found[0];
+    return -1;
   }
 
-  /** A {@link StringView.Visitor} with the masks of unwanted bits in the first and last byte. */
-  private interface BitVisitor {
-    boolean visit(int offset, byte[] array, int at, int count, int head, int tail);
-  }
-
-  private void visit(long from, long to, BitVisitor visitor) {
-    int first = index(from);
+  /** The stored bytes that have the bits from {@code from} on and before {@code to}. */
+  private byte[] read(long from, long to) {
     int end = index(to - 1) + 1;
-    int head = (0xFF00 >>> (int) (from % Byte.SIZE)) & 0xFF;
-    int tail = 0x7F >>> (int) ((to - 1) % Byte.SIZE);
-    Objects.requireNonNull(string)
-        .visit(
-            first,
-            end,
-            (offset, array, at, count) ->
-                visitor.visit(
-                    offset,
-                    array,
-                    at,
-                    count,
-                    offset == first ? head : 0,
-                    offset + count == end ? tail : 0));
+    return string == null ? new byte[end - index(from)] : string.read(index(from), end);
+  }
+
+  private static long bit(byte[] bytes, long at) {
+    return (bytes[index(at)] >> (Byte.SIZE - 1 - (int) (at % Byte.SIZE))) & 1;
   }
 
   private static int index(long offset) {

@@ -40,42 +40,30 @@ final class Additions {
   }
 
   /** The changes of a dense value. It reads only from the first register to the last patch. */
-  List<StringView.Patch> toDense(StringView value, boolean isOutdated) {
-    int from = isOutdated ? DENSE_BYTES : 0;
+  List<StringView.Patch> toDense(StringView value, byte[] header) {
+    boolean isOutdated = header[HEADER - 1] < 0;
+    int from = isOutdated && raises.length > 0 ? DENSE_BYTES : 0;
     int to = 0;
     for (int raise : raises) {
-      from = Math.min(from, lastByte(raise) - 1);
-      to = Math.max(to, Math.min(lastByte(raise) + PATCH_BYTES, DENSE_BYTES));
+      from = Math.min(from, HyperLogLog.byteOf(raise >> WIDTH));
+      to = Math.max(to, HyperLogLog.byteOf(raise >> WIDTH) + 1 + PATCH_BYTES);
     }
-    byte[] before = value.read(Math.min(from, to), to);
-    byte[] after = null;
+    byte[] before = value.read(from, to);
+    byte[] after = before.clone();
+    boolean changed = false;
     for (int raise : raises) {
-      int at = lastByte(raise) - 1 - from;
-      int shift = ((raise >> WIDTH) * WIDTH + WIDTH - 1) % Byte.SIZE + Byte.SIZE + 1 - WIDTH;
-      byte[] now = after == null ? before : after;
-      int bits = (now[at] & 0xFF) | (now[at + 1] << Byte.SIZE);
-      int gain = (raise & MASK) - ((bits >> shift) & MASK);
-      if (gain > 0) {
-        bits += gain << shift;
-        after = after == null ? before.clone() : after;
-        after[at] = (byte) bits;
-        after[at + 1] = (byte) (bits >> Byte.SIZE);
-      }
+      changed |= HyperLogLog.raise(after, from, raise >> WIDTH, raise & MASK);
     }
-    return after == null
-        ? List.of()
-        : patches(from, before, isOutdated ? after : HyperLogLog.markOutdated(after));
-  }
-
-  /** The offset of the byte that has the highest bit of the register. */
-  private static int lastByte(int raise) {
-    return HEADER + ((raise >> WIDTH) * WIDTH + WIDTH - 1) / Byte.SIZE;
+    if (changed && !isOutdated) {
+      HyperLogLog.markOutdated(after);
+    }
+    return patches(from, before, after);
   }
 
   /** The differences between two versions of the bytes from that offset on. */
   static List<StringView.Patch> patches(int offset, byte[] before, byte[] after) {
     List<StringView.Patch> patches = new ArrayList<>(1);
-    for (int at = 0, end = after.length; at < end; ) {
+    for (int at = 0, end = Math.min(after.length, DENSE_BYTES - offset); at < end; ) {
       int same = Arrays.mismatch(before, at, end, after, at, end);
       if (same < 0) {
         break;

@@ -6,8 +6,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.util.HexFormat;
 
 /**
  * All 16,384 registers of a HyperLogLog, which is stored as a string in Redis' format.
@@ -30,31 +29,27 @@ public final class HyperLogLog {
   private static final byte DENSE = 0;
   private static final byte SPARSE = 1;
 
-  static final Bytes EMPTY = empty();
+  /** One run of zeros. */
+  static final Bytes EMPTY =
+      Bytes.wrap(HexFormat.of().parseHex("48594c4c" + "01000000" + "0000000000000080" + "7fff"));
 
-  /** A word has eight registers, which are {@link #WIDTH} bytes of the dense encoding. */
-  private static final int WORDS = REGISTERS / Byte.SIZE;
-
-  /** A word is the high bytes of a long, so that the last one does not reach beyond the value. */
-  private static final int UNUSED = Long.BYTES - WIDTH;
-
+  /** Of eight registers, which are {@link #WIDTH} bytes of the dense encoding. */
   private static final long HIGHEST_BITS = 0x8208_2082_0820L;
+
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  private final byte[] header;
-  private final long[] words = new long[WORDS];
-  private long @Nullable [] merged; // reused for each dense value
+  /** Always in the dense encoding, with spare bytes so that each register begins a long. */
+  private final byte[] data;
+
   private boolean sparse;
 
   /** Reads a value. Throws Redis' error if it is no HyperLogLog. */
   HyperLogLog(byte[] value) {
-    header = Arrays.copyOf(value, HEADER);
     sparse = !isDense(value, value.length);
+    data = Arrays.copyOf(sparse ? Arrays.copyOf(value, HEADER) : value, DENSE_BYTES + Long.BYTES);
     if (sparse) {
       merge(value);
-    } else {
-      unpack(value, words);
     }
   }
 
@@ -68,10 +63,6 @@ public final class HyperLogLog {
     return dense;
   }
 
-  static boolean isOutdated(byte[] header) {
-    return header[HEADER - 1] < 0;
-  }
-
   /** Marks the cached count, which Redis would trust. */
   static byte[] markOutdated(byte[] header) {
     header[HEADER - 1] |= Byte.MIN_VALUE;
@@ -82,24 +73,10 @@ public final class HyperLogLog {
   public static Bytes canonical(Bytes text) {
     try {
       return text.startsWith(MAGIC)
-          ? Bytes.wrap(new HyperLogLog(text.array()).dense(EMPTY.array()))
+          ? EMPTY.concat(Bytes.wrap(new HyperLogLog(text.array()).data).from(HEADER))
           : text;
     } catch (CommandException _) {
       return text;
-    }
-  }
-
-  private static Bytes empty() {
-    byte[] header = Arrays.copyOf(MAGIC.array(), HEADER);
-    header[ENCODING_AT] = SPARSE;
-    Runs.Writer runs = new Runs.Writer(header, HEADER + 2);
-    runs.add(0, REGISTERS);
-    return Bytes.wrap(Objects.requireNonNull(runs.finish()));
-  }
-
-  private static void unpack(byte[] dense, long[] words) {
-    for (int i = 0; i < WORDS; i++) {
-      words[i] = (long) LONG.get(dense, HEADER - UNUSED + WIDTH * i) >>> (Byte.SIZE * UNUSED);
     }
   }
 
@@ -107,9 +84,7 @@ public final class HyperLogLog {
   void merge(byte[] value) {
     if (isDense(value, value.length)) {
       sparse = false;
-      merged = merged == null ? new long[WORDS] : merged;
-      unpack(value, merged);
-      raiseAll(words, merged);
+      raiseAll(data, value);
       return;
     }
     for (Runs.Reader runs = new Runs.Reader(value); runs.next(); ) {
@@ -120,50 +95,61 @@ public final class HyperLogLog {
   }
 
   /** Compares eight registers at once. Their highest bits stop the borrows of the subtraction. */
-  private static void raiseAll(long[] words, long[] others) {
-    for (int i = 0; i < WORDS; i++) {
-      long own = words[i];
-      long differing = own ^ others[i];
-      long lowBitsSuffice = (own | HIGHEST_BITS) - (others[i] & ~HIGHEST_BITS);
-      long stays = ((own & differing) | (lowBitsSuffice & ~differing)) & HIGHEST_BITS;
-      words[i] = others[i] ^ (differing & ((stays << 1) - (stays >>> (WIDTH - 1))));
+  private static void raiseAll(byte[] data, byte[] others) {
+    long raised = (long) LONG.get(data, HEADER - WIDTH);
+    for (int at = HEADER; at < DENSE_BYTES; at += WIDTH) {
+      long earlier = (raised >>> Integer.SIZE) & 0xFFFF; // a store must not overlap the next load
+      long own = (long) LONG.get(data, at);
+      long other = (long) LONG.get(others, at - Short.BYTES) >>> Short.SIZE;
+      long lowBitsSuffice = (own | HIGHEST_BITS) - (other & ~HIGHEST_BITS);
+      long stays = (lowBitsSuffice ^ ((own ^ lowBitsSuffice) & (own ^ other))) & HIGHEST_BITS;
+      raised = other ^ ((own ^ other) & ((stays << 1) - (stays >>> (WIDTH - 1))));
+      LONG.set(data, at - Short.BYTES, (raised << Short.SIZE) | earlier);
     }
   }
 
   /** Returns whether the register has changed. */
   boolean raise(int register, int value) {
-    long gain = Math.max(0, value - get(register));
-    words[register / Byte.SIZE] += gain << (register % Byte.SIZE * WIDTH);
+    return raise(data, 0, register, value);
+  }
+
+  /** The same for the bytes of a dense value from that offset on. */
+  static boolean raise(byte[] part, int offset, int register, int value) {
+    int at = byteOf(register) - offset;
+    int shift = register * WIDTH % Byte.SIZE;
+    long bits = (long) LONG.get(part, at);
+    long gain = Math.max(0, value - ((bits >> shift) & MASK));
+    LONG.set(part, at, bits + (gain << shift));
     return gain > 0;
   }
 
-  private int get(int register) {
-    return (int) (words[register / Byte.SIZE] >>> (register % Byte.SIZE * WIDTH)) & MASK;
+  /** The offset of a register's first byte in a dense value. */
+  static int byteOf(int register) {
+    return HEADER + register * WIDTH / Byte.SIZE;
+  }
+
+  /** Eight registers, from a multiple of eight on. */
+  private long word(int register) {
+    return (long) LONG.get(data, byteOf(register)) & ((1L << (Byte.SIZE * WIDTH)) - 1);
   }
 
   /** The value to store, with its cached count marked as outdated. A dense one stays dense. */
   byte[] encode() {
-    byte[] runs = sparse ? runs() : null;
-    return runs == null ? dense(header) : runs;
-  }
-
-  private byte @Nullable [] runs() {
-    Runs.Writer runs = new Runs.Writer(header, Integer.MAX_VALUE);
-    for (int register = 0, length; register < REGISTERS; register += length) {
-      length = words[register / Byte.SIZE] == 0 ? Byte.SIZE : 1;
-      runs.add(get(register), length);
+    if (sparse) {
+      Runs.Writer runs = new Runs.Writer(data, Integer.MAX_VALUE);
+      for (int register = 0; register < REGISTERS; register += Byte.SIZE) {
+        long word = word(register);
+        for (int i = 0; i < (word == 0 ? 1 : Byte.SIZE); i++) {
+          runs.add((int) (word >>> (i * WIDTH)) & MASK, word == 0 ? Byte.SIZE : 1);
+        }
+      }
+      byte[] value = runs.finish();
+      if (value != null) {
+        return value;
+      }
     }
-    return runs.finish();
-  }
-
-  private byte[] dense(byte[] start) {
-    byte[] value = new byte[DENSE_BYTES];
-    for (int i = WORDS - 1; i >= 0; i--) {
-      LONG.set(value, HEADER - UNUSED + WIDTH * i, words[i] << (Byte.SIZE * UNUSED));
-    }
-    System.arraycopy(start, 0, value, 0, HEADER);
-    value[ENCODING_AT] = DENSE;
-    return markOutdated(value);
+    data[ENCODING_AT] = DENSE;
+    return markOutdated(Arrays.copyOf(data, DENSE_BYTES));
   }
 
   /**
@@ -172,7 +158,8 @@ public final class HyperLogLog {
    */
   long count() {
     int[] histogram = new int[MASK + 1];
-    for (long word : words) {
+    for (int register = 0; register < REGISTERS; register += Byte.SIZE) {
+      long word = word(register);
       if (word == 0) {
         histogram[0] += Byte.SIZE;
       } else {

@@ -46,7 +46,7 @@ public final class HyperLogLogCommands {
     if (stored != null) {
       byte[] header = stored.read(0, HyperLogLog.HEADER);
       if (HyperLogLog.isDense(header, stored.length())) {
-        return edit(keys, key, elements.toDense(stored, HyperLogLog.isOutdated(header)));
+        return edit(keys, key, elements.toDense(stored, header));
       }
     }
     byte[] before = bytes(stored);
@@ -86,29 +86,15 @@ public final class HyperLogLogCommands {
   }
 
   private static HyperLogLog union(@Nullable StringView first, Arguments in, Keys keys) {
-    byte[] value = bytes(first);
-    HyperLogLog union = new HyperLogLog(value);
+    HyperLogLog union = new HyperLogLog(bytes(first));
     for (int at = 2; at < in.size(); at++) {
       StringView stored = keys.wholeString(in.key(at));
       if (stored != null) {
         keys.spend(PASS);
-        boolean fits = value.length == DENSE_BYTES && stored.length() == DENSE_BYTES;
-        value = fits ? copy(stored, value) : bytes(stored);
-        union.merge(value);
+        union.merge(bytes(stored));
       }
     }
     return union;
-  }
-
-  private static byte[] copy(StringView stored, byte[] target) {
-    stored.visit(
-        0,
-        target.length,
-        (offset, array, at, count) -> {
-          System.arraycopy(array, at, target, offset, count);
-          return true;
-        });
-    return target;
   }
 
   private static byte[] bytes(@Nullable StringView stored) {
