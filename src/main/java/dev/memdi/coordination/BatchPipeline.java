@@ -1,6 +1,5 @@
 package dev.memdi.coordination;
 
-import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.store.transaction.BatchAnswer;
 import dev.memdi.store.transaction.BatchId;
@@ -135,7 +134,7 @@ final class BatchPipeline {
   }
 
   void recordWastedRun() {
-    backOff = BACK_OFF_BATCHES;
+    backOff = queue.deferred().isEmpty() ? BACK_OFF_BATCHES : 0; // these were the cause
   }
 
   void drain() {
@@ -147,7 +146,7 @@ final class BatchPipeline {
     return open
         && !batches.isEmpty()
         && batches.size() < MAX_DEPTH
-        && queue.size() > requests.size()
+        && queue.size() - queue.deferred().size() > requests.size()
         && !((lingering || commitsAreQuick) && shouldLinger());
   }
 
@@ -182,10 +181,6 @@ final class BatchPipeline {
         && !request.mustNotWrite
         && !request.exec.needsRevisions()
         && request.bytes <= context.limits().batchBytes()
-        && (context.shards() == 1 || request.exec.keys().stream().allMatch(this::isAtHome));
-  }
-
-  private boolean isAtHome(Key key) {
-    return HashSlot.shardOf(HashSlot.of(key), context.shards()) == context.home();
+        && context.hasAllKeysOf(request);
   }
 }

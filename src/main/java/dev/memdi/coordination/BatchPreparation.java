@@ -10,6 +10,7 @@ import dev.memdi.store.transaction.CommitReply;
 import dev.memdi.store.transaction.TransactionCodec;
 import dev.memdi.store.transaction.UncommittedWrites;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * revisions.
  */
 final class BatchPreparation {
+  private static final long BYTES_PER_WORD = 16;
+
   /** How the phase ends. */
   sealed interface End {}
 
@@ -57,7 +60,7 @@ final class BatchPreparation {
   private boolean hasManyKeys; // too many to handle their locks on the event loop
   private int unanswered;
   private Optional<End> failure = Optional.empty();
-  private boolean conflicted;
+  private final List<Key> conflicts = new ArrayList<>();
   private boolean leftLoop;
 
   /**
@@ -89,9 +92,9 @@ final class BatchPreparation {
     return participants;
   }
 
-  /** Whether other writes have changed keys between a run and its lock. */
-  boolean conflicted() {
-    return conflicted;
+  /** The keys that other writes have changed between a run and its lock. */
+  List<Key> conflicts() {
+    return conflicts;
   }
 
   /** Whether a run started on the event loop, and had to restart on another thread. */
@@ -140,6 +143,18 @@ final class BatchPreparation {
     context.host().offLoopIf(!onLoop, execute);
   }
 
+  /** Runs short scripts once. Returns null, and leaves no trace, unless they only read. */
+  @Nullable ReadCheck tryAsRead() {
+    if (!areShortScripts()
+        || !requests.stream().allMatch(it -> it.mayBeRead() && it.refusal.isEmpty())) {
+      return null;
+    }
+    BatchRun run = new BatchRun(context, this::shard, time, room());
+    boolean isComplete = runsWithinBudget(run, /* onLoop= */ true);
+    requests.forEach(request -> request.refusal = Optional.empty());
+    return isComplete ? asRead(run) : null;
+  }
+
   private boolean runsWithinBudget(BatchRun run, boolean onLoop) {
     run.limit(onLoop);
     List<WaitingExec> staying = run.lacksDeclaredKeys(requests) ? requests : run.execute(requests);
@@ -164,10 +179,13 @@ final class BatchPreparation {
   private boolean areShortScripts() {
     long bytes = 0;
     for (WaitingExec request : requests) {
-      bytes += request.bytes;
       for (Step step : request.exec.steps().steps()) {
-        if (!(step instanceof Step.Script)) {
+        if (!(step instanceof Step.Script script) || bytes > CoordinatorLimits.LOOP_BYTES) {
           return false;
+        }
+        bytes += BYTES_PER_WORD * script.keys().size();
+        for (int i = 0; i < script.words().size(); i++) {
+          bytes += BYTES_PER_WORD + script.words().get(i).length();
         }
       }
     }
@@ -380,8 +398,8 @@ final class BatchPreparation {
     boolean valid = run.room() == room() && time.holds(run);
     for (Map.Entry<Integer, Map<Key, Long>> read : run.table().revisions().entrySet()) {
       BatchShard shard = shard(read.getKey());
-      if (shard.differsFrom(read.getValue()) && context.rules().runsAgainAfterChange()) {
-        conflicted = true;
+      if (context.rules().runsAgainAfterChange()
+          && conflicts.addAll(shard.differences(read.getValue()))) {
         valid = false;
       }
       valid &= !run.table().wasListed() || run.sawWhole(shard.number);

@@ -1,5 +1,6 @@
 package dev.memdi.coordination;
 
+import dev.memdi.api.Key;
 import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
@@ -11,6 +12,7 @@ import dev.memdi.store.transaction.CommitReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,7 @@ final class BatchScheduler {
   private final ExecQueue queue;
   private final Runnable wakeUp;
   private final BatchPipeline pipeline;
+  private final ContendedKeys contendedKeys;
   private Freeze freeze = Freeze.NONE; // the home's, which is constant within an epoch
   private Optional<ShardGeneration> successor = Optional.empty(); // likewise
   private volatile @Nullable WaitingRetirement retirement;
@@ -50,6 +53,11 @@ final class BatchScheduler {
     this.queue = queue;
     this.wakeUp = wakeUp;
     this.pipeline = new BatchPipeline(context, queue, wakeUp);
+    this.contendedKeys = new ContendedKeys(context, queue, wakeUp);
+  }
+
+  ContendedKeys contendedKeys() {
+    return contendedKeys;
   }
 
   BatchPipeline pipeline() {
@@ -61,6 +69,7 @@ final class BatchScheduler {
     freeze = begun.freeze();
     successor = begun.successor();
     pipeline.beginEpoch();
+    contendedKeys.beginEpoch();
     retryScheduled = false;
     awaitedBlindRequests = 0;
   }
@@ -90,6 +99,9 @@ final class BatchScheduler {
     Batch retiring = retirementBatch(ids);
     if (retiring != null) {
       return retiring;
+    }
+    if (contended) {
+      queue.deferred().clear(); // the batch locks their keys anyway
     }
     List<WaitingExec> requests = queue.next(messenger.unresponsive(), context.host().millis());
     if (successor.isPresent()) {
@@ -171,7 +183,7 @@ final class BatchScheduler {
 
   /** Polls while queued requests can't run, as when they need an unresponsive shard. */
   private void retryLater() {
-    if (!queue.isEmpty() && !retryScheduled) {
+    if (queue.size() > queue.deferred().size() && !retryScheduled) {
       retryScheduled = true;
       messenger.later(
           CoordinatorLimits.RETRY_DELAY,
@@ -234,13 +246,13 @@ final class BatchScheduler {
   }
 
   void recordPreparation(BatchPreparation ended) {
-    contended = ended.conflicted();
+    contended = !contendedKeys.containsAll(ended.conflicts());
     batchesOffLoop =
         ended.leftLoop() ? CoordinatorLimits.BATCHES_OFF_LOOP : Math.max(0, batchesOffLoop - 1);
   }
 
-  void recordConflict() {
-    contended = true;
+  void recordConflict(List<WaitingExec> requests, Map<Key, Long> checks) {
+    contended = !contendedKeys.isolate(requests, checks);
   }
 
   /**

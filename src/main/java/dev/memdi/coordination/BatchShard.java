@@ -98,10 +98,12 @@ final class BatchShard {
     }
   }
 
-  /** Whether a run has read a locked key at a revision other than the locked one. */
-  boolean differsFrom(Map<Key, Long> seen) {
+  /** The locked keys that a run has read at a revision other than the locked one. */
+  List<Key> differences(Map<Key, Long> seen) {
     return seen.entrySet().stream()
-        .anyMatch(key -> !key.getValue().equals(locked.getOrDefault(key.getKey(), key.getValue())));
+        .filter(key -> !key.getValue().equals(locked.getOrDefault(key.getKey(), key.getValue())))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /** A snapshot for one run. The run is invalid if {@link #lacksData} is true afterwards. */

@@ -1,5 +1,6 @@
 package dev.memdi.coordination;
 
+import dev.memdi.api.HashSlot;
 import dev.memdi.command.Scripts;
 import dev.memdi.store.transaction.CommitRules;
 
@@ -23,5 +24,12 @@ record CoordinatorContext(
   /** Only one coordinator waits for a lock while it holds another, so there is no deadlock. */
   boolean mayUse(int shard) {
     return home == 0 || shard == home;
+  }
+
+  /** Whether all declared keys of a request are in the home. */
+  boolean hasAllKeysOf(WaitingExec request) {
+    return shards == 1
+        || request.exec.keys().stream()
+            .allMatch(key -> HashSlot.shardOf(HashSlot.of(key), shards) == home);
   }
 }

@@ -35,6 +35,7 @@ final class ExecBatch implements Batch {
   private List<Runnable> afterCommit = List.of();
   private List<Runnable> counts = List.of();
   private List<BatchAnswer> unlogged = List.of();
+  private Map<Key, Long> checked = Map.of();
   private long changedBytes;
   private long commitBytes;
 
@@ -116,6 +117,10 @@ final class ExecBatch implements Batch {
     counts = run.counts();
     unlogged = run.unloggedAnswers();
     changedBytes = run.table().bytes();
+    checked = checks;
+    if (run.hasNoEffect()) {
+      scheduler.contendedKeys().commitsOnlyReads();
+    }
     if (preparation.participants().isEmpty()) {
       pipeline.add(
           preparation.id(),
@@ -124,6 +129,10 @@ final class ExecBatch implements Batch {
           writes.getOrDefault(context.home(), List.of()));
     }
     return proposal;
+  }
+
+  boolean hasLocks() {
+    return !preparation.participants().isEmpty();
   }
 
   /** An edge on this node has paid for the copies of a large request, and reserved it twice. */
@@ -207,7 +216,8 @@ final class ExecBatch implements Batch {
   @Override
   public void commitFailed(CommitReply reply) {
     if (reply instanceof CommitReply.Rejected(List<BatchAnswer> settled) && settled.isEmpty()) {
-      scheduler.recordConflict(); // no request was a duplicate, so a revision check has failed
+      // No request was a duplicate, so a revision check has failed.
+      scheduler.recordConflict(preparation.requests(), checked);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.memdi.coordination;
 
+import java.util.function.Consumer;
 import dev.memdi.api.Answers;
 import dev.memdi.api.Key;
 import dev.memdi.api.Outcome;
@@ -28,6 +29,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 final class ExecQueue {
   private final CoordinatorLimits limits;
   private final Map<WaitingExec.Id, WaitingExec> waiting = new LinkedHashMap<>();
+  private final Set<WaitingExec> deferred = new LinkedHashSet<>();
   private long bytes;
   private OptionalLong batchBegun = OptionalLong.empty(); // empty after a batch of late requests
   private long lastBatchMillis;
@@ -44,6 +46,21 @@ final class ExecQueue {
 
   int size() {
     return waiting.size();
+  }
+
+  void forEach(Consumer<WaitingExec> action) {
+    waiting.values().forEach(action);
+  }
+
+  /** The requests that wait for {@link ContendedKeys}. Those that the caller removes run again. */
+  Set<WaitingExec> deferred() {
+    return deferred;
+  }
+
+  void defer(WaitingExec request) {
+    if (request.equals(waiting.get(request.id))) { // neither a retry nor dropped
+      deferred.add(request);
+    }
   }
 
   /** The number of requests for blind batches, including those in flight. */
@@ -78,6 +95,7 @@ final class ExecQueue {
           waiting.remove(new WaitingExec.Id(answer.incarnation(), answer.sequence()));
       if (request != null) {
         bytes -= request.bytes;
+        deferred.remove(request);
         answered.put(request, answer.outcome());
       }
     }
@@ -119,7 +137,7 @@ final class ExecQueue {
     int max = Math.min(maxRequests, CoordinatorLimits.MAX_REQUESTS);
     long earliest = nowMillis - inTimeMillis();
     for (WaitingExec request : waiting.values()) {
-      if (inFlight.contains(request)) {
+      if (inFlight.contains(request) || deferred.contains(request)) {
         continue;
       }
       if (batch.size() == max || request.arrivedMillis < earliest || !canJoin.test(request)) {
@@ -171,6 +189,7 @@ final class ExecQueue {
         break;
       }
       if (request.late
+          || deferred.contains(request)
           || (request.refusal.isEmpty()
               && request.awaited.filter(unresponsiveShards::contains).isPresent())) {
         continue;

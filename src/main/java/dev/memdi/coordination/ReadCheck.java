@@ -86,7 +86,7 @@ final class ReadCheck {
   /**
    * Takes the requests from the queue. If the check fails, it returns them and wakes the caller.
    */
-  void start(ExecQueue queue, Runnable wakeUp) {
+  void start(ExecQueue queue, Consumer<WaitingExec> whenQueued, Runnable wakeUp) {
     Map<WaitingExec, Outcome> outcomes = queue.remove(answers);
     if (!context.rules().checksReads()) {
       answer(outcomes);
@@ -105,6 +105,7 @@ final class ReadCheck {
           boolean triesAgain = outcome instanceof Outcome.Done && !isLong;
           requests.forEach(request -> request.checksLeft = triesAgain ? request.checksLeft - 1 : 0);
           requests.forEach(queue::add);
+          requests.forEach(whenQueued);
           context.host().count(CoordinatorEvent.RERUN, 1);
           context.messenger().later(Duration.ZERO, wakeUp);
         };

@@ -52,6 +52,7 @@ final class TransactionCoordinator {
   private final ShardMessenger messenger;
   private final ExecQueue queue;
   private final BatchScheduler scheduler;
+  private final ContendedKeys contendedKeys;
   private final Deque<Attempt> inFlight = new ArrayDeque<>();
   private long epoch; // 0 until the first Begin is applied
   private long lastBatchNumber; // within the epoch
@@ -75,6 +76,7 @@ final class TransactionCoordinator {
         new CoordinatorContext(
             home, shards, limits, scripts, rules, host, messenger, replies, new ShardClocks(home));
     this.scheduler = new BatchScheduler(context, queue, this::proceed);
+    this.contendedKeys = scheduler.contendedKeys();
   }
 
   /**
@@ -111,6 +113,7 @@ final class TransactionCoordinator {
           && !context.host().ignores(replyTo, write.sequence(), write.allowance())) {
         var request = new WaitingExec(write, exec, replyTo, arrivedMillis);
         queue.add(request);
+        contendedKeys.deferIfContended(request);
         suspectsStaleLock |= request.control instanceof ControlRequest.DropStaleLocks;
       }
     }
@@ -142,25 +145,45 @@ final class TransactionCoordinator {
 
   /** Whether {@link #proceed} may have work. */
   boolean mayProceed() {
-    return !busy || (!inFlight.isEmpty() && !suspectsStaleLock && scheduler.pipeline().isReady());
+    return !busy || mayPipeline() || mayLockContendedKeys();
+  }
+
+  private boolean mayPipeline() {
+    return !inFlight.isEmpty() && !suspectsStaleLock && scheduler.pipeline().isReady();
+  }
+
+  /** A lock for a later batch would replace that of a batch in flight, or fence its next one. */
+  private boolean mayLockContendedKeys() {
+    return contendedKeys.needsLock()
+        && (!busy || (!inFlight.isEmpty() && inFlight.getLast().commitsWithoutLocks));
   }
 
   /** Begins the first epoch, or starts a batch if requests wait and it may start. */
   void proceed() {
-    if (busy) {
-      if (mayProceed()) {
-        start(scheduler.nextPipelined(this::nextId));
-      }
-      return;
-    }
-    if (epoch == 0) {
+    if (!busy && epoch == 0) {
       begin(0);
-      return;
+    } else if (!busy) {
+      startAlone();
+    } else if (mayPipeline()) {
+      start(scheduler.nextPipelined(this::nextId));
     }
+    if (mayLockContendedKeys()) {
+      contendedKeys.lock(peekId());
+    }
+  }
+
+  private void startAlone() {
     if (suspectsStaleLock) {
       dropStaleLocks();
     }
-    start(scheduler.next(this::nextId));
+    if (contendedKeys.hasLock()) {
+      lastBatchNumber++; // a batch that locks must not inherit keys, which may have expired since
+    }
+    Batch batch = scheduler.next(this::nextId);
+    if (batch == null && contendedKeys.giveUpLock()) {
+      messenger.abort(context.home(), nextId());
+    }
+    start(batch);
   }
 
   private void start(@Nullable Batch batch) {
@@ -174,6 +197,10 @@ final class TransactionCoordinator {
 
   private BatchId nextId() {
     return new BatchId(context.home(), epoch, ++lastBatchNumber);
+  }
+
+  private BatchId peekId() {
+    return new BatchId(context.home(), epoch, lastBatchNumber + 1);
   }
 
   /**
@@ -340,6 +367,7 @@ final class TransactionCoordinator {
     private final Batch batch;
     private CommitMessage.@Nullable Commit proposed; // only if it is pipelined
     private @Nullable Runnable completion; // of a reply that has overtaken an earlier batch
+    private boolean commitsWithoutLocks;
 
     Attempt(Batch batch) {
       this.batch = batch;
@@ -363,11 +391,17 @@ final class TransactionCoordinator {
           context.home(),
           proposal.encoded(),
           reply -> {
+            contendedKeys.replied(commit.id());
             if (!(reply instanceof CommitReply.Applied) && inFlight.contains(this)) {
               scheduler.pipeline().drain();
             }
             inOrder(() -> onReply(reply, whenApplied, batch::commitFailed, this::failed));
           });
+      commitsWithoutLocks = batch instanceof ExecBatch exec && !exec.hasLocks();
+      contendedKeys.committing(commit, commitsWithoutLocks ? peekId() : null);
+      if (mayLockContendedKeys()) {
+        contendedKeys.lock(peekId());
+      }
     }
 
     @Override
@@ -377,7 +411,7 @@ final class TransactionCoordinator {
       busy = !inFlight.isEmpty();
       current = null;
       scheduler.pipeline().skip();
-      check.start(queue, TransactionCoordinator.this::proceed);
+      check.start(queue, contendedKeys::deferIfContended, TransactionCoordinator.this::proceed);
       if (queue.isEmpty()) {
         proceed();
       } else { // a chain of reads must not occupy the event loop

@@ -59,6 +59,9 @@ final class WaitingExec {
    */
   int checksLeft = 2;
 
+  /** Whether it was in a rejected batch, or has waited for {@link ContendedKeys}. */
+  boolean hasMetConflict;
+
   /** An unresponsive shard that the request needs. */
   Optional<Integer> awaited = Optional.empty();
 

@@ -49,6 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One coordinator, whose messages wait until the test delivers them to its shard. */
 class BatchPipelineTest implements CoordinatorHost {
@@ -128,6 +129,71 @@ class BatchPipelineTest implements CoordinatorHost {
     assertThat(numbers()).containsExactly(first, second, third);
   }
 
+  @ParameterizedTest(name = "a script that runs {0}")
+  @ValueSource(strings = {"incr a", "llen a"})
+  void conflictDelaysOnlyItsOwnRequest(String command) {
+    Map<Long, Integer> sentIn = new HashMap<>();
+    Map<Long, Integer> ofOthers = new TreeMap<>(); // the rounds that each has taken
+    List<Integer> ofContended = new ArrayList<>();
+    long contended = 0;
+    int[] plainWrites = {0};
+    Operation.Steps plain = steps(RandomCalls.of(command.equals("incr a") ? command : "rpush a 1"));
+    for (int round = 0; round < 40; round++) {
+      inFlight.add(new Sent(plain, _ -> plainWrites[0]++));
+      add("incr b");
+      sentIn.put(sessions, round);
+      if (contended == 0) {
+        List<Bytes> words = List.of(Bytes.utf8("run"), Bytes.utf8(command));
+        arrive(steps(new Step.Script(words, List.of(Key.utf8("a")), 0, 0, 0)));
+        contended = sessions;
+        sentIn.put(sessions, round);
+      }
+      add("rpush c 1");
+      sentIn.put(sessions, round);
+      runRound();
+      for (long id : List.copyOf(answers.keySet())) {
+        assertThat(answers.remove(id)).isInstanceOf(Outcome.Done.class);
+        int rounds = round + 1 - sentIn.get(id);
+        if (id == contended) {
+          ofContended.add(rounds);
+          contended = 0;
+        } else if (sentIn.get(id) >= 3) { // the first conflict is a surprise
+          ofOthers.put(id, rounds);
+        }
+      }
+    }
+    assertThat(ofOthers).hasSize(2 * 37).allSatisfy((_, rounds) -> assertThat(rounds).isOne());
+    assertThat(ofContended).hasSizeGreaterThan(10).allMatch(rounds -> rounds <= 4);
+    assertThat(plainWrites[0]).isGreaterThan(15); // no lock follows another at once
+  }
+
+  @Test
+  void keyWithoutFurtherConflictsNeedsNoLock() {
+    add("incr a");
+    shard.write(++sessions, steps(RandomCalls.of("set a 10")), millis, _ -> {});
+    IntStream.range(0, 3).forEach(_ -> runRound());
+    add("incr a");
+    deliverAll();
+    add("incr a");
+    runRound();
+    assertThat(numbers()).containsExactly(11L, 12L, 13L);
+    assertThat(shard.atLeader().lockedBy()).isEmpty();
+  }
+
+  /** Delivers the messages in flight. Those that the replies cause are for the next round. */
+  private void runRound() {
+    millis += 2 * BatchPipeline.LINGER.toMillis();
+    runTimers();
+    IntStream.range(0, inFlight.size()).forEach(_ -> deliver(inFlight.remove()));
+    runTimers();
+  }
+
+  private void runTimers() {
+    List<Runnable> due = List.copyOf(timers);
+    timers.clear();
+    due.forEach(Runnable::run);
+  }
+
   @Test
   void snapshotKeepsTheIndicesThatLaterCommitsCheck() {
     add("incr a", "incr b", "incr a");
@@ -200,7 +266,7 @@ class BatchPipelineTest implements CoordinatorHost {
   @Test
   void requestIsNotRefusedBecauseOfAWriteThatNeverCommits() {
     add("incr a");
-    add(script("oversized at 2"));
+    add(script("oversized at 2", Key.utf8("a")));
     add("incr a");
 
     shard.write(++sessions, steps(RandomCalls.of("set a 10")), millis, _ -> {});
@@ -212,7 +278,7 @@ class BatchPipelineTest implements CoordinatorHost {
   @Test
   void requestIsRefusedOnceTheWriteThatCausesItHasCommitted() {
     add("incr a");
-    add(script("oversized at 2"));
+    add(script("oversized at 2", Key.utf8("a")));
     add("incr a");
 
     deliverAll();
@@ -243,12 +309,15 @@ class BatchPipelineTest implements CoordinatorHost {
     assertThat(answers).hasSize(40);
   }
 
-  private static Operation.Steps script(String name) {
-    return steps(new Step.Script(List.of(Bytes.utf8(name)), List.of(), 0, 0, 0));
+  private static Operation.Steps script(String name, Key... keys) {
+    return steps(new Step.Script(List.of(Bytes.utf8(name)), List.of(keys), 0, 0, 0));
   }
 
   /** All but a read increment a. One also publishes much, and another's answer can be too large. */
   private static Outcome runScript(Step.Script script, ScriptKeys keys) {
+    if (script.words().getFirst().utf8().equals("run")) {
+      return keys.run(RandomCalls.of(script.words().getLast().utf8()));
+    }
     if (script.words().getFirst().utf8().equals("read")) {
       var _ = keys.run(RandomCalls.of("llen a"));
       var large = new Result.Replied(ReplyValue.bulk(Bytes.wrap(new byte[700 << 10])));
@@ -393,12 +462,16 @@ class BatchPipelineTest implements CoordinatorHost {
   }
 
   private void add(Operation.Steps steps) {
+    arrive(steps);
+    coordinator.proceed();
+  }
+
+  private void arrive(Operation.Steps steps) {
     coordinator.add(
         shard.burst(++sessions, new Operation.Exec(steps, false)),
         shard.time(millis),
         millis,
         CommitModel.EDGE);
-    coordinator.proceed();
   }
 
   private void deliverAll() {

@@ -41,9 +41,9 @@ class CommitModelTest {
       the next batch begins before all releases are answered | DecisionsAreCompleted | 0
       the second run is skipped | ConstantSum | 0
       the second run reads a replica that is behind | EachJobOnce | 42
-      the second run uses new keys without a lock | DecisionsAreCompleted | 55
+      the second run uses new keys without a lock | DecisionsAreCompleted | 68
       recovery does not send the last decision again | DecisionsAreCompleted | 1
-      recovery leaves old locks | NoLockRemains | 60
+      recovery leaves old locks | NoLockRemains | 39
       a snapshot lacks the lock | LockedKeysStay | 0
       a snapshot lacks the decision | DecisionsAreCompleted | 3
       """;
@@ -52,7 +52,7 @@ class CommitModelTest {
   private static final String CAUGHT_WITH_ONE_SHARD =
       """
       a discarded batch replies | StrictSerializability | 0
-      a batch commits behind a rejected one | ConstantSum | 1
+      a batch commits behind a rejected one | ConstantSum | 2
       a deposed coordinator continues its pipeline | NoCommitAfterLaterBegin | 0
       a write between two pipelined batches is missed | ConstantSum | 28
       """;
