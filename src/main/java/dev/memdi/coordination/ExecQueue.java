@@ -1,6 +1,5 @@
 package dev.memdi.coordination;
 
-import java.util.function.Consumer;
 import dev.memdi.api.Answers;
 import dev.memdi.api.Key;
 import dev.memdi.api.Outcome;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 

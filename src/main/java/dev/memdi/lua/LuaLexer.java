@@ -260,8 +260,10 @@ final class LuaLexer {
     line++;
   }
 
+  /** A short name becomes the very key that a library has, so a lookup compares no bytes. */
   private String intern(String string) {
-    return strings.computeIfAbsent(string, same -> same);
+    return strings.computeIfAbsent(
+        string, same -> same.length() < LuaState.BYTES_PER_STEP ? same.intern() : same);
   }
 
   private int peek(int offset) {

@@ -26,7 +26,6 @@ import java.util.Optional;
  */
 public final class KeyspaceScripts implements Scripts {
   private static final int SHA_LENGTH = 40;
-  private static final String NOT_ON_LOOP = "ERR this command must not run on an event loop";
 
   private final LuaScripts lua;
   private final int shards;
@@ -50,25 +49,14 @@ public final class KeyspaceScripts implements Scripts {
   @Override
   public Outcome run(Step.Script step, ScriptKeys keys) {
     try {
-      Optional<String> plain = ScriptCommand.plainOf(step);
-      if (plain.isPresent()) {
-        return ScriptCommand.flushOf(step).isPresent()
-            ? flushKeys(plain.get(), step, keys)
-            : lua.command(step.words(), plainRequest(step), keys);
+      ScriptCommand command = ScriptCommand.of(step.words()).orElse(null);
+      if (command == null) {
+        return runOther(step, keys);
       }
-      Optional<IndexCommand> onIndex = IndexCommand.of(step.words());
-      if (onIndex.isPresent()) {
-        if (keys.isOnEventLoop()) {
-          throw new CommandException(NOT_ON_LOOP);
-        }
-        var run =
-            new IndexCommandRun(new IndexRegistry(keys, indexPrefixes), ScriptPermissions.of(step));
-        return done(run.run(onIndex.get(), step.words()));
-      }
-      ScriptCommand command = ScriptCommand.of(step.words()).orElseThrow(CommandException::syntax);
       command.checkArity(step.words());
-      if (keys.isOnEventLoop() && !isBoundedBySteps(command, step)) {
-        throw new CommandException(NOT_ON_LOOP);
+      switch (command) {
+        case EVAL, EVAL_RO, EVALSHA, EVALSHA_RO -> {}
+        default -> requireOffLoop(keys);
       }
       return execute(command, step, keys);
     } catch (CommandException e) {
@@ -91,13 +79,26 @@ public final class KeyspaceScripts implements Scripts {
     lua.host.whenShared(answer);
   }
 
-  /** Whether a command compiles no text but its own, and does little besides its Lua steps. */
-  private boolean isBoundedBySteps(ScriptCommand command, Step.Script step) {
-    return switch (command) {
-      case EVAL, EVAL_RO -> true;
-      case EVALSHA, EVALSHA_RO -> sha(step.words().get(1)).flatMap(lua::cached).isPresent();
-      default -> false;
-    };
+  /** A command that is no script's, but needs a coordinator too. */
+  private Outcome runOther(Step.Script step, ScriptKeys keys) {
+    Optional<String> plain = ScriptCommand.plainOf(step);
+    if (plain.isPresent()) {
+      return ScriptCommand.flushOf(step).isPresent()
+          ? flushKeys(plain.get(), step, keys)
+          : lua.command(step.words(), plainRequest(step), keys);
+    }
+    IndexCommand command = IndexCommand.of(step.words()).orElseThrow(CommandException::syntax);
+    requireOffLoop(keys);
+    var run =
+        new IndexCommandRun(new IndexRegistry(keys, indexPrefixes), ScriptPermissions.of(step));
+    return done(run.run(command, step.words()));
+  }
+
+  /** An event loop compiles no text but a request's own, and does little besides Lua steps. */
+  static void requireOffLoop(ScriptKeys keys) {
+    if (keys.isOnEventLoop()) {
+      throw new CommandException("ERR this command must not run on an event loop");
+    }
   }
 
   private Outcome execute(ScriptCommand command, Step.Script step, ScriptKeys keys) {

@@ -137,7 +137,7 @@ final class RedisLibrary {
           };
       lua.step(10);
       lua.allocateString(argument.length());
-      arguments[i] = ScriptReplies.bytes(argument);
+      arguments[i] = i == 0 ? ScriptCommands.name(argument) : ScriptReplies.bytes(argument);
     }
     return List.of(arguments);
   }

@@ -24,9 +24,11 @@ import dev.memdi.command.set.IntegerOrder;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.script.ScriptPermissions.Denial;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +66,17 @@ final class ScriptCommands {
           "bgrewriteaof debug failover module psync replconf replicaof shutdown slaveof sync"
               .split(" "));
 
+  /** The very objects by which {@link DataCommands} finds its rows, so no lookup compares bytes. */
+  private static final Map<String, Bytes> NAMES =
+      DataCommands.names().stream().collect(Collectors.toMap(Arguments::latin1, name -> name));
+
   private ScriptCommands() {}
+
+  /** The first argument of a command. */
+  static Bytes name(String text) {
+    Bytes known = text.length() > MAX_NAME ? null : NAMES.get(text);
+    return known == null ? ScriptReplies.bytes(text) : known;
+  }
 
   private static @Nullable Handler handler(String name) {
     return switch (name) {
@@ -258,7 +270,8 @@ final class ScriptCommands {
     if (!row.takes(arguments.size())) {
       throw new CommandException(WRONG_ARITY);
     }
-    if (!run.request.permissions().commands().allow(name)) {
+    calls.isPermitted = calls.isPermitted || run.request.permissions().commands().allow(name);
+    if (!calls.isPermitted) {
       run.audit.denied(name, Bytes.EMPTY);
       throw new CommandException(
           "ERR ACL failure in script: this user has no permissions to run the '"

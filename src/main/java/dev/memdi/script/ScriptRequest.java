@@ -1,9 +1,9 @@
 package dev.memdi.script;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
+import dev.memdi.command.registry.ScriptCommand;
 import java.util.List;
 
 /** The input of one run. With the same data, a second run does the same. */
@@ -22,7 +22,7 @@ public record ScriptRequest(
       long epochMillis,
       long seed,
       ScriptPermissions permissions) {
-    String name = Arguments.lower(arguments.getFirst());
+    String name = ScriptCommand.of(arguments).orElseThrow().word();
     if (arguments.size() < 3) {
       throw CommandException.arity(name);
     }

@@ -12,6 +12,7 @@ final class ScriptTally {
   /** The calls of one command. Each was tried, then perhaps started, and then perhaps done. */
   static final class Calls {
     final String command;
+    boolean isPermitted; // as the first call has found, since permissions stay for the run
     int tried;
     int started;
     int done;

@@ -48,9 +48,13 @@ final class ScriptTexts {
 
   /** Looks in other shards only if the home lacks the script. That sends the request to shard 0. */
   Optional<CompiledScript> find(ScriptKeys keys, String sha, int home, boolean isAtHome) {
+    Optional<CompiledScript> cached = lua.cached(sha);
+    if (cached.isEmpty()) {
+      KeyspaceScripts.requireOffLoop(keys);
+    }
     Optional<ReservedHash> holder =
         isAtHome ? Optional.of(new ReservedHash(keys, recent.get(home))) : anyHolder(keys, sha);
-    return holder.flatMap(hash -> lua.cached(sha).or(() -> hash.get(TEXT, sha).map(lua::compile)));
+    return holder.flatMap(hash -> cached.or(() -> hash.get(TEXT, sha).map(lua::compile)));
   }
 
   boolean exists(ScriptKeys keys, String sha) {

@@ -1,7 +1,6 @@
 package dev.memdi.store;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.Cause;
 import dev.memdi.api.Database;
 import dev.memdi.api.DrawnKey;
 import dev.memdi.api.Key;
@@ -10,6 +9,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
+import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.command.ScriptKeys;
@@ -19,9 +19,9 @@ import dev.memdi.store.transaction.MergedTable;
 import dev.memdi.store.transaction.PendingRevisions;
 import dev.memdi.store.transaction.ScriptClock;
 import dev.memdi.store.transaction.ShardEffects;
+import dev.memdi.table.StoredValue;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,18 +52,20 @@ public final class BatchExecutor {
   /** Bounds the keys that it remembers for that. */
   private static final int MAX_MERGED_KEYS = 1 << 16;
 
+  private static final int MAX_HIDDEN_READS = 64;
+
   /** A key that never exists. Its removal gives a flush a place among the changes, for an undo. */
   private static final Key FLUSH_MARK = Database.key(Database.SCRIPTS, Bytes.utf8("flush{06S}"));
 
   private final MergedTable table;
   private final Scripts scripts;
   private final BooleanSupplier mustStop;
-  private final History history = new History(History.UNWATCHED, 0, StoreRules.SOUND);
   private final WriteExecutor executor;
   private final ScriptClock clock;
   private final List<Runnable> beforeCommit = new ArrayList<>();
   private final List<Runnable> afterCommit = new ArrayList<>();
   private final List<Runnable> counts = new ArrayList<>();
+  private final Map<Operation.Elements, HiddenRead> hiddenReads = new HashMap<>();
   private long requests;
   private long luaSteps; // of the current request
   private boolean isTransaction; // that request
@@ -72,6 +74,9 @@ public final class BatchExecutor {
   private OptionalLong stepsLeft = OptionalLong.empty();
   private long totalSteps;
   private boolean onEventLoop;
+
+  /** A read of a hidden collection. Each change of an element gives its key a new value. */
+  private record HiddenRead(@Nullable StoredValue key, Outcome outcome) {}
 
   /** Ends a request whose result is of no use. */
   private static final class Stopped extends RuntimeException {
@@ -90,6 +95,7 @@ public final class BatchExecutor {
     this.scripts = scripts;
     this.mustStop = mustStop;
     this.clock = new ScriptClock(table);
+    History history = new History(History.UNWATCHED, 0, StoreRules.SOUND);
     this.executor = new WriteExecutor(StoreRules.SOUND, table, history, this::script);
   }
 
@@ -148,16 +154,11 @@ public final class BatchExecutor {
    *     exception
    */
   public SortedMap<Integer, List<ShardEffects.KeyWrite>> writes(LongConsumer packed) {
-    Map<Key, List<Cause>> changed = new LinkedHashMap<>();
-    history.visit(
-        0,
-        change ->
-            changed.computeIfAbsent(change.key(), _ -> new ArrayList<>()).addAll(change.causes()));
     SortedMap<Integer, List<ShardEffects.KeyWrite>> writes = new TreeMap<>();
-    changed.forEach((key, causes) ->
-        writes
-            .computeIfAbsent(table.shardOf(key), _ -> new ArrayList<>())
-            .add(table.writeOf(key, causes, packed)));
+    table.writes(
+        packed,
+        (key, write) ->
+            writes.computeIfAbsent(table.shardOf(key), _ -> new ArrayList<>()).add(write));
     clock.save((shard, time) ->
         writes
             .computeIfAbsent(shard, _ -> new ArrayList<>())
@@ -167,7 +168,7 @@ public final class BatchExecutor {
 
   /** Whether the requests have neither {@link #writes} nor {@link #afterCommit} actions. */
   public boolean hasNoEffect() {
-    return history.lastChange() == 0 && !clock.wasRead() && afterCommit.isEmpty();
+    return !table.hasChanges() && !clock.wasRead() && afterCommit.isEmpty();
   }
 
   /** The steps of all scripts so far. Published bytes count too. */
@@ -265,7 +266,27 @@ public final class BatchExecutor {
     /** As in Redis, full memory does not stop a script that has begun to write. */
     @Override
     public Outcome run(Step step) {
-      return run(step, /* needsMemory= */ !hasWritten());
+      return step instanceof Step.Inspect inspect
+              && Database.of(inspect.read().key()) == Database.SCRIPTS
+          ? readHidden(inspect)
+          : run(step, /* needsMemory= */ !hasWritten());
+    }
+
+    /** The scripts of a batch mostly look up the same few texts, so each is read once. */
+    @SuppressWarnings("ReferenceEquality") // equal keys may have different elements
+    private Outcome readHidden(Step.Inspect step) {
+      StoredValue key = table.get(step.read().key());
+      HiddenRead known = hiddenReads.get(step.read());
+      if (known != null && known.key == key) {
+        return checked(known.outcome);
+      }
+      Outcome outcome = run(step, /* needsMemory= */ false);
+      if (outcome instanceof Outcome.Done done
+          && SizeEstimate.isSmall(done.result())
+          && (known != null || hiddenReads.size() < MAX_HIDDEN_READS)) {
+        hiddenReads.put(step.read(), new HiddenRead(key, outcome));
+      }
+      return outcome;
     }
 
     /** Only its last step or the whole script can be undone, so the values between are garbage. */

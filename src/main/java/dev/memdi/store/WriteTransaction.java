@@ -472,7 +472,9 @@ final class WriteTransaction {
     }
     strings.publish(history, index);
     elements.publish(history);
-    if (!twice || changes.size() == 1) {
+    if (merged != null) { // its effects need only the causes
+      changes.forEach(change -> merged.changed(change.key, change.causes));
+    } else if (!twice || changes.size() == 1) {
       changes.forEach(change -> publish(change, change, change.causes));
     } else if (!changes.isEmpty()) {
       Map<Key, KeyChanges> byKey = new LinkedHashMap<>();

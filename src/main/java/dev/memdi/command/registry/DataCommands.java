@@ -101,6 +101,11 @@ public final class DataCommands {
     }
   }
 
+  /** The names of all commands, in lower and in upper case. */
+  public static List<Bytes> names() {
+    return List.copyOf(NAMED.keySet());
+  }
+
   public static List<Group> all() {
     return List.copyOf(GROUPS);
   }

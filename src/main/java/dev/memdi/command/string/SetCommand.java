@@ -19,13 +19,7 @@ import java.util.Optional;
 /** {@code SET} with its options. */
 final class SetCommand {
   /** {@code GET} returns the value, and {@code IFEQ} lets a client guess it. */
-  static final KeySpec KEY =
-      KeySpec.written(arguments ->
-          arguments.stream()
-              .skip(3)
-              .map(Arguments::latin1)
-              .anyMatch(argument ->
-                  argument.equalsIgnoreCase("GET") || argument.equalsIgnoreCase("IFEQ")));
+  static final KeySpec KEY = KeySpec.written(SetCommand::revealsValue);
 
   private final Arguments in;
   private Condition condition = Condition.ALWAYS;
@@ -33,6 +27,15 @@ final class SetCommand {
   private boolean answersBefore;
   private boolean keeps;
   private Optional<Ttl> ttl = Optional.empty();
+
+  private static boolean revealsValue(List<Bytes> arguments) {
+    for (int at = 3; at < arguments.size(); at++) {
+      if (Arguments.is(arguments.get(at), "get") || Arguments.is(arguments.get(at), "ifeq")) {
+        return true;
+      }
+    }
+    return false;
+  }
 
   private SetCommand(Arguments in) {
     this.in = in;

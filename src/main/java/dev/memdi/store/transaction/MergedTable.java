@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -89,17 +90,31 @@ public final class MergedTable implements WritableTable, LookupCounter {
     }
   }
 
+  /** What the run knows of a key. */
+  private static final class Touched {
+    final Key key;
+    StoredValue stored; // a removal if the key is absent
+    int uses;
+    @Nullable List<Cause> causes; // null until a request has changed it
+
+    Touched(Key key, StoredValue stored) {
+      this.key = key;
+      this.stored = stored;
+    }
+  }
+
   final Shards shards;
   private final int shardCount;
   private final MergedElements elements = new MergedElements();
-  private final Map<Key, StoredValue> touched = new HashMap<>(); // with removals for absent keys
+  private final Map<Key, Touched> touched = new HashMap<>();
+  private final List<Touched> changed = new ArrayList<>();
   private final SortedMap<Integer, Map<Key, Long>> revisions = new TreeMap<>();
   private final Map<Integer, SeenDeadlines> deadlines = new HashMap<>();
   private final List<Flush> flushes = new ArrayList<>();
   private final List<Key> absent = new ArrayList<>(); // touched, and in no shard
-  private final Map<Key, Integer> uses = new HashMap<>();
   private final Map<Bytes, Long> counts = new HashMap<>(); // of the prefixes that were counted
   private @Nullable MergedNames names; // most runs list nothing
+  private @Nullable Touched last; // a command asks for its key about five times
   private boolean listed;
   private boolean lacksRevision;
   private long heap;
@@ -196,17 +211,38 @@ public final class MergedTable implements WritableTable, LookupCounter {
     return elements.writtenBytes();
   }
 
-  /** The write that gives a key in its shard the state that it has here. */
-  public ShardEffects.KeyWrite writeOf(Key key, List<Cause> causes, LongConsumer packed) {
-    StoredValue stored = Objects.requireNonNull(touched.get(key));
-    packed.accept(stored.length());
-    return !stored.isRemoval() && stored.hasElements()
-        ? elements.writeOf(stored, causes, new ElementPacker(shards.allowsLargeData(), packed))
-        : new ShardEffects.KeyWrite(stored, causes, false, List.of());
+  /** A request that has ended has changed a key. */
+  public void changed(Key key, List<Cause> causes) {
+    Touched entry = touch(key);
+    if (entry.causes == null) {
+      entry.causes = new ArrayList<>(causes);
+      changed.add(entry);
+    } else {
+      causes.forEach(entry.causes::add); // addAll would copy them first
+    }
+  }
+
+  public boolean hasChanges() {
+    return !changed.isEmpty();
+  }
+
+  /** Visits the writes that give the changed keys in their shards the state that they have here. */
+  public void writes(LongConsumer packed, BiConsumer<Key, ShardEffects.KeyWrite> visitor) {
+    for (Touched entry : changed) {
+      StoredValue stored = entry.stored;
+      List<Cause> causes = Objects.requireNonNull(entry.causes);
+      packed.accept(stored.length());
+      visitor.accept(
+          entry.key,
+          !stored.isRemoval() && stored.hasElements()
+              ? elements.writeOf(
+                  stored, causes, new ElementPacker(shards.allowsLargeData(), packed))
+              : new ShardEffects.KeyWrite(stored, causes, false, List.of()));
+    }
   }
 
   Elements elementsOf(Key key) {
-    return elements.storageOf(Objects.requireNonNull(touched.get(key)).number());
+    return elements.storageOf(touch(key).stored.number());
   }
 
   /**
@@ -219,9 +255,9 @@ public final class MergedTable implements WritableTable, LookupCounter {
     bytes += (long) shards.count() * (BYTES_PER_KEY + prefix.length());
     counts.clear();
     forEachShard((_, _) -> {});
-    return touched.entrySet().stream()
-        .filter(key -> !key.getValue().isRemoval() && flush.covers(key.getKey()))
-        .map(Map.Entry::getKey)
+    return touched.values().stream()
+        .filter(it -> !it.stored.isRemoval() && flush.covers(it.key))
+        .map(it -> it.key)
         .sorted()
         .toList();
   }
@@ -232,6 +268,7 @@ public final class MergedTable implements WritableTable, LookupCounter {
         && flushes.getLast().revision == revision
         && flushes.getLast().position >= position) {
       flushes.removeLast().hidden.forEach(touched::remove);
+      last = null;
       counts.clear();
       if (names != null) {
         names.forgetHidden();
@@ -257,7 +294,7 @@ public final class MergedTable implements WritableTable, LookupCounter {
   public List<Key> names(Bytes prefix, Optional<Key> after, int limit) {
     if (names == null) {
       MergedNames first = new MergedNames();
-      touched.forEach((key, stored) -> first.touched(key, !stored.isRemoval()));
+      touched.forEach((key, it) -> first.touched(key, !it.stored.isRemoval()));
       names = first;
     }
     MergedNames.Page page = names.page(prefix, after.orElse(null), limit);
@@ -301,9 +338,7 @@ public final class MergedTable implements WritableTable, LookupCounter {
       Objects.requireNonNull(revisions.get(shard))
           .forEach((key, revision) -> {
             if (isUnder(prefix, key)) {
-              count[0] +=
-                  (Objects.requireNonNull(touched.get(key)).isRemoval() ? 0 : 1)
-                      - (revision == 0 ? 0 : 1);
+              count[0] += (get(key) == null ? 0 : 1) - (revision == 0 ? 0 : 1);
             }
           });
     });
@@ -357,21 +392,37 @@ public final class MergedTable implements WritableTable, LookupCounter {
 
   @Override
   public @Nullable StoredValue get(Key key) {
-    StoredValue stored = touched.get(key);
-    if (stored == null) {
-      stored = load(key);
-      touched.put(key, stored);
+    StoredValue stored = touch(key).stored;
+    return stored.isRemoval() ? null : stored;
+  }
+
+  private @Nullable Touched find(Key key) {
+    if (last == null || !last.key.equals(key)) {
+      last = touched.get(key);
+    }
+    return last;
+  }
+
+  private Touched touch(Key key) {
+    Touched entry = find(key);
+    if (entry == null) {
+      entry = new Touched(key, load(key));
+      touched.put(key, entry);
+      last = entry;
       heap += HEAP_PER_KEY + 2L * key.bytes().length();
-      if (names != null && !stored.isRemoval()) {
+      if (names != null && !entry.stored.isRemoval()) {
         names.touched(key, true);
       }
     }
-    return stored.isRemoval() ? null : stored;
+    return entry;
   }
 
   /** A command has used a key. */
   public void used(Key key) {
-    uses.merge(key, 1, Integer::sum);
+    Touched entry = find(key);
+    if (entry != null) { // else its flush was undone
+      entry.uses++;
+    }
   }
 
   /**
@@ -380,9 +431,9 @@ public final class MergedTable implements WritableTable, LookupCounter {
   public Map<Key, Integer> furtherUses(int shard) {
     Map<Key, Integer> further = new LinkedHashMap<>();
     for (Key key : revisions.getOrDefault(shard, Map.of()).keySet()) {
-      StoredValue stored = Objects.requireNonNull(touched.get(key));
-      int times = uses.getOrDefault(key, 0) - (writtenBytes(stored) > 0 ? 1 : 0);
-      if (times != 0 && !stored.isRemoval() && Database.of(key) != Database.SCRIPTS) {
+      Touched entry = touch(key);
+      int times = entry.uses - (writtenBytes(entry.stored) > 0 ? 1 : 0);
+      if (times != 0 && !entry.stored.isRemoval() && Database.of(key) != Database.SCRIPTS) {
         further.put(key, times);
       }
     }
@@ -404,19 +455,19 @@ public final class MergedTable implements WritableTable, LookupCounter {
 
   /** See {@link Keys#use}. It needs no lock or check. */
   public long use(Key key, boolean frequency) {
-    StoredValue stored = touched.get(key);
-    if (stored == null ? flushOf(key) != null : stored.isRemoval()) {
+    Touched entry = find(key);
+    if (entry == null ? flushOf(key) != null : entry.stored.isRemoval()) {
       return Keys.NO_KEY;
     }
     var kind = frequency ? ShardQuestion.Kind.FREQUENCY : ShardQuestion.Kind.IDLE_TIME;
     long use = shards.ask(shardOf(key), new ShardQuestion(kind, key.bytes(), 0)).number();
     heap += HEAP_PER_KEY + key.bytes().length();
-    if (stored == null || use == Keys.NOT_RECORDED) {
+    if (entry == null || use == Keys.NOT_RECORDED) {
       return use;
     } else if (use == Keys.NO_KEY) {
       return frequency ? KeyAccesses.NEW : 0;
     }
-    return frequency || !uses.containsKey(key) ? use : 0;
+    return frequency || entry.uses == 0 ? use : 0;
   }
 
   private StoredValue load(Key key) {
@@ -462,9 +513,13 @@ public final class MergedTable implements WritableTable, LookupCounter {
 
   @Override
   public @Nullable StoredValue put(byte[] name, StoredValue stored) {
-    Key key = new Key(Bytes.wrap(name));
-    StoredValue before = get(key);
-    touched.put(key, stored);
+    return put(touch(new Key(Bytes.wrap(name))), stored);
+  }
+
+  private @Nullable StoredValue put(Touched entry, StoredValue stored) {
+    Key key = entry.key;
+    StoredValue before = entry.stored.isRemoval() ? null : entry.stored;
+    entry.stored = stored;
     bytes += writtenBytes(stored) - writtenBytes(before); // a key counts once
     if ((before == null) != stored.isRemoval()) {
       counts.replaceAll((prefix, count) ->
@@ -484,7 +539,7 @@ public final class MergedTable implements WritableTable, LookupCounter {
 
   @Override
   public @Nullable StoredValue remove(Key key) {
-    return put(key.bytes().array(), StoredValue.removal(key.bytes(), 0));
+    return put(touch(key), StoredValue.removal(key.bytes(), 0));
   }
 
   @Override

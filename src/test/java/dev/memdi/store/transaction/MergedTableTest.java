@@ -2,10 +2,24 @@ package dev.memdi.store.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Database;
+import dev.memdi.api.Element;
+import dev.memdi.api.ElementEdit;
+import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.Allowance;
+import dev.memdi.command.Scripts;
+import dev.memdi.command.StepAnswers;
+import dev.memdi.store.BatchExecutor;
 import dev.memdi.store.StoreRules;
 import dev.memdi.table.Elements;
 import dev.memdi.table.MemoryTable;
@@ -13,8 +27,11 @@ import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import dev.memdi.table.layered.FetchedRows;
 import dev.memdi.table.layered.RowPages;
+import dev.memdi.testing.TestProfile;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -126,6 +143,47 @@ class MergedTableTest implements LocalShards {
     assertThat(elements.writeOf(set, List.of(), new ElementPacker(false, _ -> {})).elements())
         .singleElement()
         .isInstanceOf(ShardEffects.ElementWrite.Put.class);
+  }
+
+  @Test
+  void scriptsOfABatchSeeEachChangeOfAHiddenHash() {
+    SplittableRandom random = new SplittableRandom(TestProfile.firstSeed());
+    Key hash = Database.key(Database.SCRIPTS, Bytes.utf8("texts"));
+    Map<Bytes, Bytes> model = new HashMap<>();
+    Scripts scripts =
+        Scripts.local((_, keys) -> {
+          Map<Bytes, Bytes> seen = new HashMap<>(model);
+          for (int i = 0; i < 6; i++) {
+            Bytes field = Bytes.utf8("f" + random.nextInt(3));
+            var read = new ElementQuery.Named(List.of(field));
+            Step step = new Step.Inspect(new Operation.Elements(hash, CollectionType.HASH, read));
+            assertThat(new StepAnswers(keys.run(step)).elements(0).stream().map(Element::value))
+                .containsExactlyElementsOf(Optional.ofNullable(seen.get(field)).stream().toList());
+            if (random.nextInt(4) == 0) {
+              Bytes value = random.nextBoolean() ? null : Bytes.utf8("v" + random.nextInt());
+              seen.compute(field, (_, _) -> value);
+              ElementEdit edit =
+                  value == null
+                      ? new ElementEdit.Remove(List.of(field))
+                      : new ElementEdit.Put(List.of(new Element(field, value)), true);
+              var _ = keys.run(new Step.Alter(hash, CollectionType.HASH, edit));
+            }
+          }
+          if (random.nextInt(3) == 0) {
+            return new Outcome.Refused(Refusal.Invalid.ofCommand("ERR undone"));
+          }
+          model.clear();
+          model.putAll(seen);
+          return new Outcome.Done(new Result.Missing(), new Assurance.Linearizable());
+        });
+    BatchExecutor executor = new BatchExecutor(table, scripts, () -> false);
+    Step script = new Step.Script(List.of(Bytes.utf8("any")), List.of(), 0, 0, 0);
+
+    for (int i = 0; i < 300; i++) {
+      var request = new Operation.Steps(List.of(), List.of(script));
+      assertThat(executor.execute(request, WriteBounds.WIDEST, Allowance.ANY))
+          .isInstanceOf(Outcome.Done.class);
+    }
   }
 
   private static StoredValue element(long number, int name) {
