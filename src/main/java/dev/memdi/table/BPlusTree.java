@@ -311,22 +311,14 @@ public final class BPlusTree implements RankedCells {
   }
 
   /**
-   * Changes bytes before the last one of a large value, and returns the replaced ones. Null,
-   * without a change, if there is no such value. The cell is copied once after each {@link #view},
-   * and then changed in place. So whoever keeps such cells must read them from a view.
+   * Changes bytes before the last one of a large value in place, and returns the replaced ones.
+   * Null, without a change, if there is no such value or a view shares its leaf. Whoever keeps the
+   * cells of such values must read them from a view.
    */
   byte @Nullable [] overwrite(byte[] key, int offset, byte[] bytes) {
-    if (!root.isOwnedBy(owner)) {
-      root = root.copyFor(owner);
-    }
-    TreeNode node = root;
-    while (node instanceof InnerNode inner) {
-      node = inner.ownChildOf(key);
-    }
-    if (recent != null && recent.covers(key)) {
-      recent = null;
-    }
-    return ((PackedLeaf) node).overwrite(key, offset, bytes);
+    TreeNode leaf = cursor.moveTo(root, key);
+    recent = recent != null && recent.covers(key) ? null : recent;
+    return leaf.isOwnedBy(owner) ? ((PackedLeaf) leaf).overwrite(key, offset, bytes) : null;
   }
 
   /** Adds a key that the caller knows to be above all others, without a search. */

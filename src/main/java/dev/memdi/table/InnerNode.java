@@ -371,11 +371,6 @@ final class InnerNode extends CellNode {
     return Cursor.child(path) >= 0 ? Cursor.child(path) : childOf(key);
   }
 
-  /** The child that a key belongs to, which the owner may change. */
-  TreeNode ownChildOf(byte[] key) {
-    return ownChild(childOf(key));
-  }
-
   /** The child that a key belongs to. */
   int childOf(byte[] key) {
     int at = locate(key);

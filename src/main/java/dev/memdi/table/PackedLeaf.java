@@ -328,7 +328,7 @@ final class PackedLeaf extends TreeNode {
     return added;
   }
 
-  /** See {@link BPlusTree#overwrite}. Only for the owner. */
+  /** Only for the owner. It first copies the cell, which other leaves may share. */
   byte @Nullable [] overwrite(byte[] key, int offset, byte[] bytes) {
     long found = search(key);
     int position = (int) found;
