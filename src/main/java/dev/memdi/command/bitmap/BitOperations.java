@@ -1,5 +1,7 @@
 package dev.memdi.command.bitmap;
 
+import static dev.memdi.command.bitmap.Bitmap.WORD;
+
 import dev.memdi.command.CommandException;
 import dev.memdi.command.StringView;
 import java.util.Arrays;
@@ -14,12 +16,12 @@ final class BitOperations {
   /** These compare the first source with the union of the others. */
   private static final List<String> WITH_OTHERS = List.of("DIFF", "DIFF1", "ANDOR");
 
-  // Truth tables: the results for a left and a right bit of 11, 10, 01 and 00.
-  private static final int AND = 0b1000;
-  private static final int OR = 0b1110;
-  private static final int XOR = 0b0110;
-
-  private static final int BLOCK = 2048;
+  // A function of two bits is the XOR of some of these terms: left & right, left, right.
+  private static final int AND = 0b100;
+  private static final int OR = 0b111;
+  private static final int XOR = 0b011;
+  private static final int DIFF = 0b110;
+  private static final int DIFF1 = 0b101;
 
   private BitOperations() {}
 
@@ -56,51 +58,50 @@ final class BitOperations {
         fold(result, others, shortest, AND);
       }
       case "OR", "XOR" -> fold(result, others, length, name.equals("OR") ? OR : XOR);
-      case "NOT" -> apply(result, result, length, 0b0001);
+      case "NOT" -> {
+        for (int i = 0; i < length; i++) {
+          result[i] = (byte) ~result[i];
+        }
+      }
       case "ONE" -> keepThoseInOne(result, others);
       default -> {
         byte[] union = new byte[length];
         fold(union, others, length, OR);
-        apply(
-            result,
-            union,
-            length,
-            name.equals("ANDOR") ? AND : name.equals("DIFF") ? 0b0100 : 0b0010);
+        int terms = name.equals("ANDOR") ? AND : name.equals("DIFF") ? DIFF : DIFF1;
+        apply(terms, result, 0, union, 0, length);
       }
     }
     return result;
   }
 
-  /** Copies blocks of both sides, since the JVM vectorizes only if the indexes are equal. */
-  private static void fold(byte[] result, List<StringView> sources, int end, int table) {
-    byte[] left = new byte[Math.min(end, BLOCK)];
-    byte[] right = new byte[left.length];
+  private static void fold(byte[] result, List<StringView> sources, int end, int terms) {
     for (StringView source : sources) {
       int[] next = {0}; // the zeros that a visit leaves out matter only for AND
       StringView.Visitor folder =
           (offset, array, at, count) -> {
-            Arrays.fill(result, table == AND ? next[0] : offset, offset, (byte) 0);
+            Arrays.fill(result, terms == AND ? next[0] : offset, offset, (byte) 0);
+            apply(terms, result, offset, array, at, count);
             next[0] = offset + count;
-            for (int done = 0; done < count; done += BLOCK) {
-              int size = Math.min(BLOCK, count - done);
-              System.arraycopy(result, offset + done, left, 0, size);
-              System.arraycopy(array, at + done, right, 0, size);
-              apply(left, right, size, table);
-              System.arraycopy(left, 0, result, offset + done, size);
-            }
           };
       source.visit(0, end, folder);
-      Arrays.fill(result, table == AND ? next[0] : end, end, (byte) 0);
+      Arrays.fill(result, terms == AND ? next[0] : end, end, (byte) 0);
     }
   }
 
-  /** All functions share this loop, which has neither a branch nor a call. */
-  private static void apply(byte[] left, byte[] right, int count, int table) {
-    for (int i = 0; i < count; i++) {
-      int ifOne = (right[i] & -(table >> 3 & 1)) | (~right[i] & -(table >> 2 & 1));
-      int ifZero = (right[i] & -(table >> 1 & 1)) | (~right[i] & -(table & 1));
-      left[i] = (byte) ((left[i] & ifOne) | (~left[i] & ifZero));
+  /** All functions share these loops, which have neither a branch nor a virtual call. */
+  private static void apply(int terms, byte[] left, int offset, byte[] right, int at, int count) {
+    int i = 0;
+    for (; i <= count - Long.BYTES; i += Long.BYTES) {
+      long word = (long) WORD.get(left, offset + i);
+      WORD.set(left, offset + i, apply(terms, word, (long) WORD.get(right, at + i)));
     }
+    for (; i < count; i++) {
+      left[offset + i] = (byte) apply(terms, left[offset + i], right[at + i]);
+    }
+  }
+
+  private static long apply(int terms, long left, long right) {
+    return (left & ((right & -(terms >> 2)) ^ -(terms >> 1 & 1))) ^ (right & -(terms & 1));
   }
 
   private static void keepThoseInOne(byte[] result, List<StringView> others) {

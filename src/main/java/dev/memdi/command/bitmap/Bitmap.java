@@ -27,7 +27,7 @@ final class Bitmap {
 
   private static final int MAX_READ = 64 << 10;
 
-  private static final VarHandle WORD =
+  static final VarHandle WORD =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   private final Keys keys;
