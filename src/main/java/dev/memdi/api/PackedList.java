@@ -2,42 +2,32 @@ package dev.memdi.api;
 
 import java.util.AbstractList;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.RandomAccess;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A list of {@link Bytes}, {@link Element}s or {@link ReplyValue}s that only grows. It packs small
- * items into shared arrays, and creates them again when they are read. So a reply of millions of
- * items takes little more heap than its bytes, and the collector has few objects to copy.
+ * A list of {@link Bytes}, {@link Element}s or {@link ReplyValue}s that only grows. Unless it has
+ * just a few objects, it keeps them as {@link PackedReplies}, which a reply takes without a copy.
  *
  * <p>Once it is part of a reply or a result, it is immutable and thread-safe.
  */
 @Internal
 public final class PackedList<T> extends AbstractList<T> implements RandomAccess {
-  private static final int BLOCK = 128;
-  private static final ReplyValue.Shape[] SHAPES = ReplyValue.Shape.values();
+  private enum Kind {
+    REPLY,
+    BYTES,
+    /** An element without a value. */
+    NAME,
+    /** Two strings. */
+    ELEMENT
+  }
 
-  // The first byte of a packed item. These bytes never leave the heap.
-  private static final int BYTES = 0;
-  private static final int ELEMENT = 1;
-  private static final int BULK = 2;
-  private static final int REAL = 3;
-  private static final int INT = 4;
-  private static final int NULL = 5;
-  private static final int NULL_ARRAY = 6;
-  private static final int AGGREGATE = 7; // plus the shape
-
-  /** {@link #BLOCK} items, with the position of each. */
-  @SuppressWarnings("ArrayRecordComponent") // blocks are never compared
-  private record Block(byte[] data, char[] starts) {}
-
-  private final List<Object> blocks = new ArrayList<>(); // a Block, or a list of large items
-  private List<T> rest = new ArrayList<>();
-  private long estimate; // of the blocks
-  private boolean isFrozen;
+  private List<T> few = List.of();
+  private @Nullable PackedReplies packed;
+  private Kind kind = Kind.REPLY;
 
   /** The results of a function for all items of another list. */
   public static <S, T> List<T> of(List<S> items, Function<S, T> function) {
@@ -46,182 +36,103 @@ public final class PackedList<T> extends AbstractList<T> implements RandomAccess
     return results;
   }
 
-  /** Like {@link List#copyOf}, but a long packed list becomes immutable and is shared. */
-  static <T> List<T> immutable(List<T> items) {
-    if (!(items instanceof PackedList<T> packed)) {
-      return List.copyOf(items);
-    }
-    if (packed.blocks.isEmpty()) {
-      return List.copyOf(packed.rest);
-    }
-    packed.isFrozen = true;
-    return packed;
+  /** A view of bulk strings. */
+  public static List<Bytes> strings(PackedReplies strings) {
+    return new PackedList<Bytes>().over(strings, Kind.BYTES);
   }
 
-  /** The sum of the items' {@link SizeEstimate}s. */
+  /** A view of bulk strings as names, or as names and values in turn. */
+  public static List<Element> elements(PackedReplies strings, boolean withValues) {
+    return new PackedList<Element>().over(strings, withValues ? Kind.ELEMENT : Kind.NAME);
+  }
+
+  /** The strings as the items of a reply. */
+  public static List<ReplyValue> bulks(List<Bytes> strings) {
+    return strings instanceof PackedList<Bytes> all && all.packed != null
+        ? all.packed
+        : of(strings, ReplyValue::bulk);
+  }
+
+  /** The names, the values or both in turn, as the items of a reply. */
+  public static List<ReplyValue> bulks(List<Element> elements, boolean names, boolean values) {
+    if (elements instanceof PackedList<Element> all
+        && all.packed != null
+        && (all.kind == Kind.ELEMENT || !values)) {
+      return values == (all.kind == Kind.ELEMENT) && names
+          ? all.packed
+          : new PackedReplies().addFrom(all.packed, names ? 0 : 1, 2);
+    }
+    List<ReplyValue> items = new PackedList<>();
+    for (Element element : elements) {
+      var _ = names && items.add(ReplyValue.bulk(element.name()));
+      var _ = values && items.add(ReplyValue.bulk(element.value()));
+    }
+    return items;
+  }
+
+  private List<T> over(PackedReplies items, Kind itemKind) {
+    packed = items;
+    kind = itemKind;
+    return this;
+  }
+
+  /** Like {@link List#copyOf}, but packed items become immutable and are shared. */
+  @SuppressWarnings("unchecked") // the kind tells the class of the items
+  static <T> List<T> immutable(List<T> items) {
+    if (items instanceof PackedList<T> all && all.packed != null) {
+      all.packed.freeze();
+      return all.kind == Kind.REPLY ? (List<T>) all.packed : all;
+    }
+    return items instanceof PackedReplies replies
+        ? (List<T>) replies.freeze()
+        : List.copyOf(items instanceof PackedList<T> all ? all.few : items);
+  }
+
+  /** The sum of the {@link SizeEstimate}s of packed elements. */
   long estimate() {
-    return estimate + estimate(rest);
+    long names = kind == Kind.ELEMENT ? size() : 0;
+    return Objects.requireNonNull(packed).estimate() - SizeEstimate.TINY * names;
   }
 
   @Override
   public int size() {
-    return blocks.size() * BLOCK + rest.size();
+    return packed == null ? few.size() : kind == Kind.ELEMENT ? packed.size() / 2 : packed.size();
   }
 
   @Override
   public boolean add(T item) {
-    if (isFrozen) {
-      throw new UnsupportedOperationException("the list is part of a reply");
+    if (packed == null) {
+      few = few.isEmpty() ? new ArrayList<>() : few;
+      few.add(Objects.requireNonNull(item));
+      if (few.size() == PackedReplies.BLOCK) {
+        packed = new PackedReplies();
+        kind = item instanceof Bytes ? Kind.BYTES : item instanceof Element ? Kind.ELEMENT : kind;
+        addAll(few);
+        few = List.of();
+      }
+      return true;
     }
-    rest.add(Objects.requireNonNull(item));
-    if (rest.size() == BLOCK) {
-      estimate += estimate(rest);
-      blocks.add(pack(rest));
-      rest = new ArrayList<>(BLOCK);
-    }
-    return true;
+    return item instanceof Element(Bytes name, Bytes value)
+        ? packed.add(ReplyValue.bulk(name)) && packed.add(ReplyValue.bulk(value))
+        : packed.add(item instanceof Bytes bytes ? ReplyValue.bulk(bytes) : (ReplyValue) item);
   }
 
   @Override
-  @SuppressWarnings("unchecked") // an item is unpacked as the class that it had
+  @SuppressWarnings("unchecked") // as above
   public T get(int index) {
-    int number = Objects.checkIndex(index, size()) / BLOCK;
-    Object block = number < blocks.size() ? blocks.get(number) : rest;
-    return block instanceof Block(byte[] data, char[] starts)
-        ? (T) new Packing(data, starts[index % BLOCK]).read()
-        : ((List<T>) block).get(index % BLOCK);
+    PackedReplies all = packed;
+    return all == null
+        ? few.get(index)
+        : (T)
+            switch (kind) {
+              case REPLY -> all.get(index);
+              case BYTES -> string(all, index);
+              case NAME -> Element.named(string(all, index));
+              case ELEMENT -> new Element(string(all, 2 * index), string(all, 2 * index + 1));
+            };
   }
 
-  private static long estimate(List<?> items) {
-    long sum = 0;
-    for (Object item : items) {
-      sum +=
-          item instanceof ReplyValue reply
-              ? SizeEstimate.of(reply)
-              : item instanceof Element element ? SizeEstimate.of(element) : 0;
-    }
-    return sum;
-  }
-
-  private static Object pack(List<?> items) {
-    Packing out = new Packing(new byte[16 * BLOCK], 0);
-    char[] starts = new char[BLOCK];
-    for (int i = 0; i < BLOCK; i++) {
-      starts[i] = (char) out.at;
-      if (!out.write(items.get(i))) {
-        return items;
-      }
-    }
-    return new Block(Arrays.copyOf(out.data, out.at), starts);
-  }
-
-  /** A position in the bytes of a block. A write returns false if the item does not fit. */
-  private static final class Packing {
-    private static final int MAX_NUMBER = 10;
-
-    /** Longer strings stay objects, which lists can share, while each block has its own copy. */
-    private static final int AVERAGE_STRING = 40;
-
-    byte[] data;
-    int at;
-    private int remaining = 8 * BLOCK;
-
-    Packing(byte[] data, int at) {
-      this.data = data;
-      this.at = at;
-    }
-
-    @SuppressWarnings("EnumOrdinal") // read() has the same ordinals
-    boolean write(Object item) {
-      if (item instanceof ReplyValue.Bulk bulk) {
-        return number(BULK) && string(bulk.bytes());
-      } else if (item instanceof Bytes bytes) {
-        return number(BYTES) && string(bytes);
-      } else if (item instanceof Element element) {
-        return number(ELEMENT) && string(element.name()) && string(element.value());
-      } else if (item instanceof ReplyValue.Real real) {
-        return number(REAL) && string(real.text());
-      } else if (item instanceof ReplyValue.Int integer) {
-        return number(INT) && number(integer.value());
-      } else if (item instanceof ReplyValue.Null none) {
-        return number(none.ofArray() ? NULL_ARRAY : NULL);
-      } else if (item instanceof ReplyValue.Aggregate all) {
-        boolean fits = number(AGGREGATE + all.shape().ordinal()) && number(all.items().size());
-        for (int i = 0; fits && i < all.items().size(); i++) {
-          fits = write(all.items().get(i));
-        }
-        return fits;
-      }
-      return false;
-    }
-
-    Object read() {
-      int kind = data[at++];
-      return switch (kind) {
-        case BYTES -> string();
-        case ELEMENT -> new Element(string(), string());
-        case BULK -> new ReplyValue.Bulk(string());
-        case REAL -> new ReplyValue.Real(string());
-        case INT -> new ReplyValue.Int(number());
-        case NULL -> ReplyValue.NULL;
-        case NULL_ARRAY -> ReplyValue.NULL_ARRAY;
-        default -> {
-          ReplyValue[] items = new ReplyValue[(int) number()];
-          for (int i = 0; i < items.length; i++) {
-            items[i] = (ReplyValue) read();
-          }
-          yield new ReplyValue.Aggregate(SHAPES[kind - AGGREGATE], List.of(items));
-        }
-      };
-    }
-
-    private boolean string(Bytes bytes) {
-      remaining = Math.min(remaining + AVERAGE_STRING, Character.MAX_VALUE);
-      if (!number(bytes.length()) || !reserve(bytes.length())) {
-        return false;
-      }
-      System.arraycopy(bytes.array(), 0, data, at, bytes.length());
-      at += bytes.length();
-      return true;
-    }
-
-    private Bytes string() {
-      int length = (int) number();
-      at += length;
-      return length == 0 ? Bytes.EMPTY : Bytes.copyOf(data, at - length, at);
-    }
-
-    private boolean number(long number) {
-      if (!reserve(MAX_NUMBER)) {
-        return false;
-      }
-      long left = number;
-      for (; left >>> 7 != 0; left >>>= 7) {
-        data[at++] = (byte) (left | 0x80);
-      }
-      data[at++] = (byte) left;
-      return true;
-    }
-
-    private long number() {
-      long number = 0;
-      for (int shift = 0; ; shift += 7) {
-        byte next = data[at++];
-        number |= (next & 0x7FL) << shift;
-        if (next >= 0) {
-          return number;
-        }
-      }
-    }
-
-    private boolean reserve(int more) {
-      if (more > remaining - at) {
-        return false;
-      }
-      if (at + more > data.length) {
-        data = Arrays.copyOf(data, 2 * (at + more));
-      }
-      return true;
-    }
+  private static Bytes string(PackedReplies strings, int index) {
+    return ((ReplyValue.Bulk) strings.get(index)).bytes();
   }
 }

@@ -1,12 +1,15 @@
 package dev.memdi.api;
 
+import java.util.List;
+import java.util.function.ToLongFunction;
+
 /**
  * Estimates the size of operations and results in a message: their keys and values, and a little
  * more.
  */
 @Internal
 public final class SizeEstimate {
-  private static final int TINY = 16;
+  static final int TINY = 16;
   private static final int SMALL = 128;
 
   private SizeEstimate() {}
@@ -30,9 +33,9 @@ public final class SizeEstimate {
       case Result.Versions all ->
           all.context().bytes().length()
               + all.versions().stream().mapToLong(SizeEstimate::of).sum();
-      case Result.Page page -> page.entries().stream().mapToLong(SizeEstimate::of).sum();
+      case Result.Page page -> sum(page.entries(), SizeEstimate::of);
       case Result.Elements(PackedList<Element> packed, boolean more) -> packed.estimate();
-      case Result.Elements found -> found.elements().stream().mapToLong(SizeEstimate::of).sum();
+      case Result.Elements found -> sum(found.elements(), SizeEstimate::of);
       case Result.Missing() -> TINY;
       case Result.Written ignored -> TINY;
       case Result.Deleted ignored -> TINY;
@@ -56,7 +59,7 @@ public final class SizeEstimate {
           case ReplyValue.Blocked blocked ->
               blocked.retry().stream().mapToLong(word -> TINY + word.length()).sum();
           case ReplyValue.Aggregate all -> {
-            if (all.items() instanceof PackedList<ReplyValue> packed) {
+            if (all.items() instanceof PackedReplies packed) {
               yield packed.estimate();
             }
             long sum = 0;
@@ -67,6 +70,14 @@ public final class SizeEstimate {
             yield sum;
           }
         };
+  }
+
+  private static <T> long sum(List<T> items, ToLongFunction<T> size) {
+    long sum = 0;
+    for (int i = 0; i < items.size(); i++) {
+      sum += size.applyAsLong(items.get(i));
+    }
+    return sum;
   }
 
   /** Whether the result is no larger than any refusal could be. */

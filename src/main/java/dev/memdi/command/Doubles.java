@@ -1,6 +1,7 @@
 package dev.memdi.command;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.PackedReplies;
 import dev.memdi.api.ReplyValue;
 import java.math.BigDecimal;
 import java.util.regex.Pattern;
@@ -82,6 +83,17 @@ public final class Doubles {
     return new ReplyValue.Real(Bytes.utf8(format(number)));
   }
 
+  /** Adds the {@link #reply} for a number. */
+  public static boolean addTo(PackedReplies items, double number) {
+    return (number != 0 && isWhole(number))
+        ? items.addReal((long) number)
+        : items.add(reply(number));
+  }
+
+  private static boolean isWhole(double number) {
+    return Math.abs(number) <= WHOLE && number == (double) (long) number;
+  }
+
   /** A short text that gives the same number. */
   public static String format(double number) {
     if (!Double.isFinite(number)) {
@@ -90,7 +102,7 @@ public final class Doubles {
     if (number == 0) {
       return 1 / number < 0 ? "-0" : "0";
     }
-    if (Math.abs(number) <= WHOLE && number == (double) (long) number) {
+    if (isWhole(number)) {
       return Long.toString((long) number);
     }
     Grisu decimal = Grisu.of(Math.abs(number));

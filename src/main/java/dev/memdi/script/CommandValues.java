@@ -1,11 +1,14 @@
 package dev.memdi.script;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.ElementSlice;
+import dev.memdi.api.PackedReplies;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.Doubles;
 import dev.memdi.lua.LuaState;
 import dev.memdi.lua.LuaTable;
 import dev.memdi.lua.LuaValues;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -52,8 +55,9 @@ record CommandValues(LuaState lua, boolean isResp3) {
 
   LuaTable array(List<ReplyValue> items) {
     LuaTable table = lua.newTable(items.size(), 0);
+    ElementSlice slice = new ElementSlice();
     for (int i = 0; i < items.size(); i++) {
-      table.set(i + 1, of(items.get(i)));
+      table.set(i + 1, PackedReplies.findBulk(items, i, slice) ? string(slice) : of(items.get(i)));
     }
     return table;
   }
@@ -62,6 +66,12 @@ record CommandValues(LuaState lua, boolean isResp3) {
     LuaTable table = lua.newTable(0, 1);
     table.set(name, value);
     return table;
+  }
+
+  private String string(ElementSlice slice) {
+    int length = slice.valueTo() - slice.valueFrom();
+    lua.allocateString(length);
+    return new String(slice.valueArray(), slice.valueFrom(), length, StandardCharsets.ISO_8859_1);
   }
 
   private String string(Bytes bytes) {

@@ -167,6 +167,11 @@ final class ScriptPages implements KeyPages {
   }
 
   @Override
+  public boolean takesAll(Glob glob) {
+    return false;
+  }
+
+  @Override
   public List<Bytes> beginFlush() {
     return run.request.permissions().changeable();
   }

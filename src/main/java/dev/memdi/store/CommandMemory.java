@@ -75,6 +75,11 @@ final class CommandMemory {
     return null;
   }
 
+  /** No claim fails for elements of this weight: each weighs over a third of a {@link #RESULT}. */
+  static long uncounted(long limit) {
+    return Math.min(limit / 3, 4096);
+  }
+
   /** The memory for the answer to a query. The limit on answers bounds its names and values. */
   static long of(ElementQuery query, ElementReader collection) {
     return switch (query) {

@@ -45,6 +45,9 @@ import org.jspecify.annotations.Nullable;
 final class TableReader {
   private static final Result MISSING = new Result.Missing();
 
+  /** Up to a hundred elements are copied before they are counted, each for a part of a unit. */
+  private static final int UNCOUNTED_WORK = 16;
+
   private final Table table;
   private final BiFunction<Operation.UnchangedSince, Long, Result> history;
   private final LongSupplier revision;
@@ -211,13 +214,25 @@ final class TableReader {
     }
     OrderedCells live = LiveFields.of(cells, stored, fieldTime);
     ElementReader reader = new ElementReader(live, stored.number());
-    Refusal refusal = CommandMemory.claim(CommandMemory.of(read.query(), reader), memory, budget);
-    if (refusal != null) {
-      return new Result.Failed(refusal);
+    Supplier<@Nullable Refusal> admission =
+        () -> {
+          Refusal refusal =
+              CommandMemory.claim(CommandMemory.of(read.query(), reader), memory, budget);
+          if (refusal == null) {
+            budget.spend(scans(read) ? LiveFields.hidden(live) : 0);
+            budget.spendOn(read.query(), cells, stored);
+          }
+          return refusal;
+        };
+    if (read.query() instanceof ElementQuery.All(boolean values)
+        && !stored.hasDueField(fieldTime)) {
+      budget.spend(UNCOUNTED_WORK);
+      return reader.all(values, answerBytes, CommandMemory.uncounted(memory), admission);
     }
-    budget.spend(scans(read) ? LiveFields.hidden(live) : 0);
-    budget.spendOn(read.query(), cells, stored);
-    return reader.read(read.query(), pageBytes, answerBytes);
+    Refusal refusal = admission.get();
+    return refusal == null
+        ? reader.read(read.query(), pageBytes, answerBytes)
+        : new Result.Failed(refusal);
   }
 
   static boolean scans(Operation.Elements read) {

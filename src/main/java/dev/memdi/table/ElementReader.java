@@ -3,7 +3,9 @@ package dev.memdi.table;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Element;
 import dev.memdi.api.ElementQuery;
+import dev.memdi.api.ElementSlice;
 import dev.memdi.api.PackedList;
+import dev.memdi.api.PackedReplies;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
@@ -13,12 +15,18 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Answers queries about one part of a collection, from a tree of {@link Elements} or its view. */
 public final class ElementReader {
   /** The maximum number of elements of a sample that one pass over a small collection finds. */
   private static final int SAMPLED_AT_ONCE = 1 << 14;
+
+  // What an element adds to a weight and to a size estimate, besides its bytes.
+  private static final long WEIGHT = BPlusTree.OVERHEAD + Elements.PREFIX;
+  private static final long ESTIMATE = SizeEstimate.of(Element.named(Bytes.EMPTY));
 
   private final OrderedCells cells;
   private final long number;
@@ -102,39 +110,71 @@ public final class ElementReader {
   }
 
   private Result all(boolean values, long answerBytes) {
-    if (values && weight() > answerBytes) {
-      return tooLarge(weight(), answerBytes); // before anything is copied
-    }
-    List<Element> found = new PackedList<>();
-    long[] bytes = {0};
-    cells.scan(
-        start,
-        OrderedCells.behind(start),
-        stored -> {
-          Element element = element(stored, values);
-          bytes[0] += SizeEstimate.of(element);
-          return found.add(element) && (values || bytes[0] <= answerBytes);
-        });
-    return !values && bytes[0] > answerBytes
-        ? tooLarge(bytes[0], answerBytes)
-        : new Result.Elements(found, false);
+    return all(values, answerBytes, -1, () -> null);
+  }
+
+  /**
+   * Reads all elements. It counts them only if they weigh more than {@code uncounted}, since that
+   * takes longer than reading a few. Then it asks {@code admission}, which may refuse them.
+   */
+  public Result all(
+      boolean values, long answerBytes, long uncounted, Supplier<@Nullable Refusal> admission) {
+    var fits =
+        new Predicate<ElementSlice>() {
+          long left = Math.min(uncounted, answerBytes);
+          long names;
+          @Nullable Refusal refusal;
+
+          boolean admits() {
+            left = Long.MAX_VALUE;
+            refusal = admission.get();
+            return refusal == null && (!values || fits(weight()));
+          }
+
+          boolean fits(long bytes) {
+            refusal = bytes > answerBytes ? tooLarge(bytes, answerBytes).refusal() : null;
+            return refusal == null;
+          }
+
+          @Override
+          public boolean test(ElementSlice each) {
+            return ((left -= WEIGHT + each.length()) >= 0 || admits())
+                && (values || fits(names += ESTIMATE + each.nameTo() - each.nameFrom()));
+          }
+        };
+    List<Element> found = uncounted >= 0 || fits.admits() ? take(start, values, fits) : List.of();
+    return fits.refusal == null
+        ? new Result.Elements(found, false)
+        : new Result.Failed(fits.refusal);
   }
 
   private Result page(@Nullable Bytes after, int limit, long pageBytes) {
     byte[] from = after == null ? start : OrderedCells.after(Elements.key(number, part, after));
-    List<Element> found = new PackedList<>();
     long[] bytes = {0};
-    boolean[] more = {false};
-    cells.scan(
+    int[] seen = {0};
+    List<Element> found =
+        take(
+            from,
+            true,
+            each -> {
+              bytes[0] += ESTIMATE + each.length();
+              return seen[0]++ == 0 || (bytes[0] <= pageBytes && seen[0] <= limit);
+            });
+    return new Result.Elements(found, seen[0] > found.size());
+  }
+
+  /** Copies the elements from a key on, up to the first that does not fit. */
+  private List<Element> take(byte[] from, boolean values, Predicate<ElementSlice> fits) {
+    PackedReplies found = new PackedReplies();
+    cells.walk(
         from,
         OrderedCells.behind(start),
-        stored -> {
-          Element element = element(stored, true);
-          bytes[0] += SizeEstimate.of(element);
-          more[0] = !found.isEmpty() && (bytes[0] > pageBytes || found.size() >= limit);
-          return !more[0] && found.add(element);
-        });
-    return new Result.Elements(found, more[0]);
+        false,
+        each ->
+            fits.test(each)
+                && found.addBulk(each.nameArray(), each.nameFrom(), each.nameTo())
+                && (!values || found.addBulk(each.valueArray(), each.valueFrom(), each.valueTo())));
+    return PackedList.elements(found, values);
   }
 
   private Result sample(ElementQuery.Sample sample, long answerBytes) {
@@ -145,7 +185,7 @@ public final class ElementReader {
     if (sample.distinct() && sample.count() >= size) {
       return all(true, answerBytes);
     }
-    long min = sample.count() * SizeEstimate.of(Element.named(Bytes.EMPTY));
+    long min = sample.count() * ESTIMATE;
     if (min > answerBytes) {
       return tooLarge(min, answerBytes); // before anything is read
     }
@@ -166,7 +206,7 @@ public final class ElementReader {
           start,
           ascending,
           stored ->
-              selected.add(element(stored, true))
+              selected.add(new Element(Elements.nameOf(stored), stored.value()))
                   && (sum[0] += SizeEstimate.of(selected.getLast())) <= answerBytes);
       bytes = sum[0];
       if (bytes > answerBytes) {
@@ -198,11 +238,7 @@ public final class ElementReader {
     return z ^ (z >>> 31);
   }
 
-  private static Element element(StoredValue stored, boolean withValue) {
-    return new Element(Elements.nameOf(stored), withValue ? stored.value() : Bytes.EMPTY);
-  }
-
-  private static Result tooLarge(long size, long limit) {
+  private static Result.Failed tooLarge(long size, long limit) {
     return new Result.Failed(new Refusal.TooLarge("the answer", size, limit));
   }
 }

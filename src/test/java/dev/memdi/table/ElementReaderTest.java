@@ -7,6 +7,7 @@ import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class ElementReaderTest {
@@ -29,6 +30,26 @@ class ElementReaderTest {
             new ElementQuery.Sample(1, 2, false))) {
       assertThat(reader.read(query, 0, 10_000)).isInstanceOf(Result.Elements.class);
       assertThat(reader.read(query, 0, 1000)).as("%s", query).isInstanceOf(Result.Failed.class);
+    }
+  }
+
+  @Test
+  void readingBeforeCountingChangesNoResult() {
+    Random random = new Random(1);
+    for (int size = 1; size <= 300; size++) {
+      Bytes key = Bytes.wrap(Elements.key(1, Elements.MAIN, Bytes.utf8("name" + size)));
+      cells.put(StoredValue.of(key, Bytes.wrap(new byte[random.nextInt(20)]), 1, 0));
+      boolean values = random.nextBoolean();
+      long weight = reader.weight();
+      long answerBytes = random.nextBoolean() ? weight - random.nextInt(2) : weight / 3;
+      Refusal busy = new Refusal.Busy("counted");
+
+      assertThat(reader.all(values, answerBytes, random.nextLong(2 * weight), () -> null))
+          .isEqualTo(reader.read(new ElementQuery.All(values), 0, answerBytes));
+      assertThat(reader.all(values, weight, weight, () -> busy))
+          .isInstanceOf(Result.Elements.class);
+      assertThat(reader.all(values, weight, weight - 1, () -> busy))
+          .isEqualTo(new Result.Failed(busy));
     }
   }
 

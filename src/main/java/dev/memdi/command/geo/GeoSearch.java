@@ -256,6 +256,7 @@ final class GeoSearch {
   /** Fills {@link #hits}, and returns their distances. */
   private double[] find(long max) {
     SearchArea area = new SearchArea(centre, by.equals("BYBOX"), halfWidth, halfHeight);
+    double cosine = StrictMath.cos(Place.radians(centre.latitude()));
     DoubleStream.Builder distances = DoubleStream.builder();
     for (SearchArea.Cells cells : polygon == null ? area.cells() : polygon.cells()) {
       if (hits.size() == max) {
@@ -264,11 +265,11 @@ final class GeoSearch {
       set.scan(
           (double) cells.min(),
           (double) cells.max(),
-          each -> {
+          (array, start, end, score) -> {
             keys.spend(DISTANCE_WORK);
-            double meters = metersTo(area, Place.of(each.score()));
+            double meters = metersTo(area, cosine, Place.of(score));
             if (!Double.isNaN(meters)) {
-              hits.add(each);
+              hits.add(new Scored(Bytes.copyOf(array, start, end), score));
               distances.add(meters);
             }
             return hits.size() < max;
@@ -278,9 +279,9 @@ final class GeoSearch {
   }
 
   /** NaN for a place outside. */
-  private double metersTo(SearchArea area, Place place) {
+  private double metersTo(SearchArea area, double cosine, Place place) {
     if (polygon == null) {
-      return area.metersTo(place);
+      return area.isFar(place, cosine) ? Double.NaN : area.metersTo(place);
     }
     keys.spend(polygon.vertices().size() / VERTICES_PER_UNIT_OF_WORK);
     return polygon.contains(place) ? centre.metersTo(place) : Double.NaN;

@@ -52,6 +52,24 @@ record SearchArea(Place centre, boolean isBox, double halfWidth, double halfHeig
     return meters <= halfWidth ? meters : Double.NaN;
   }
 
+  /**
+   * Whether a lower bound of the haversine shows a place to be outside a circle. Most places in the
+   * cells are, and need no trigonometry. {@code cosine} is that of the centre's latitude.
+   */
+  boolean isFar(Place place, double cosine) {
+    double along = Math.abs(Place.radians(place.latitude()) - Place.radians(centre.latitude()));
+    double across = Math.abs(Place.radians(place.longitude()) - Place.radians(centre.longitude()));
+    double cosines = cosine * Math.max(0, cosine - along);
+    double least = belowHaversine(along) + cosines * belowHaversine(across);
+    double most = halfWidth / (2 * EARTH_RADIUS_METERS);
+    return !isBox && least > 1.001 * most * most;
+  }
+
+  private static double belowHaversine(double angle) {
+    double sine = Math.max(0, angle / 2 - angle * angle * angle / 48);
+    return sine * sine;
+  }
+
   /** Ranges of scores that do not overlap. Those in the centre's hemisphere come first. */
   List<Cells> cells() {
     double height = StrictMath.toDegrees(halfHeight / EARTH_RADIUS_METERS) + MARGIN;

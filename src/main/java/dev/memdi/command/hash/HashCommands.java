@@ -102,8 +102,8 @@ public final class HashCommands {
             2,
             onHash(HashCommands::hgetall),
             "Returns all fields and values, in the order of the fields"),
-        read("hkeys", 2, onHash(hash -> all(hash, false, Element::name)), "Returns all fields"),
-        read("hvals", 2, onHash(hash -> all(hash, true, Element::value)), "Returns all values"));
+        read("hkeys", 2, onHash(hash -> all(hash, false)), "Returns all fields"),
+        read("hvals", 2, onHash(hash -> all(hash, true)), "Returns all values"));
   }
 
   private static Planner onHash(Function<CollectionCall, StepPlan> action) {
@@ -120,7 +120,9 @@ public final class HashCommands {
   }
 
   private static StepPlan hgetall(CollectionCall hash) {
-    return hash.query(new ElementQuery.All(true), answers -> map(answers.elements(0)));
+    return hash.query(
+        new ElementQuery.All(true),
+        answers -> ReplyValue.map(PackedList.bulks(answers.elements(0), true, true)));
   }
 
   private static ReplyValue value(Optional<Bytes> found) {
@@ -143,21 +145,10 @@ public final class HashCommands {
     return new ElementEdit.Put(List.of(fields), true);
   }
 
-  private static StepPlan all(CollectionCall hash, boolean values, Function<Element, Bytes> part) {
+  private static StepPlan all(CollectionCall hash, boolean values) {
     return hash.query(
         new ElementQuery.All(values),
-        answers ->
-            ReplyValue.array(
-                PackedList.of(answers.elements(0), field -> ReplyValue.bulk(part.apply(field)))));
-  }
-
-  private static ReplyValue map(List<Element> fields) {
-    List<ReplyValue> halves = new PackedList<>();
-    for (Element field : fields) {
-      halves.add(ReplyValue.bulk(field.name()));
-      halves.add(ReplyValue.bulk(field.value()));
-    }
-    return ReplyValue.map(halves);
+        answers -> ReplyValue.array(PackedList.bulks(answers.elements(0), !values, values)));
   }
 
   private static StepPlan increase(CollectionCall hash) {

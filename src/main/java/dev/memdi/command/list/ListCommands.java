@@ -121,6 +121,9 @@ public final class ListCommands {
     long start = in.integer(2);
     long stop = in.integer(3);
     ListView list = new ListView(keys, in.key(1));
+    if (start == 0 && stop >= -1 && keys.allowsLargeData()) { // old logs count the size as work
+      return reply(list.range(0, stop == -1 || stop == Long.MAX_VALUE ? Long.MAX_VALUE : stop + 1));
+    }
     Span span = Span.of(start, stop, list.size());
     return reply(list.range(span.start, span.count));
   }
@@ -242,6 +245,6 @@ public final class ListCommands {
   }
 
   static ReplyValue reply(List<Bytes> values) {
-    return ReplyValue.array(PackedList.of(values, ReplyValue::bulk));
+    return ReplyValue.array(PackedList.bulks(values));
   }
 }

@@ -8,6 +8,7 @@ import dev.memdi.api.ElementSlice;
 import dev.memdi.api.Key;
 import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.PackedList;
+import dev.memdi.api.PackedReplies;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
@@ -175,12 +176,17 @@ public final class ListView {
   }
 
   private List<Bytes> read(@Nullable Bytes from, boolean backward, long count) {
-    List<Bytes> found = new PackedList<>();
+    PackedReplies found = new PackedReplies();
     if (count > 0) {
-      values.scan(
-          from, null, backward, element -> found.add(element.value()) && found.size() < count);
+      values.walk(
+          from,
+          null,
+          backward,
+          each ->
+              found.addBulk(each.valueArray(), each.valueFrom(), each.valueTo())
+                  && found.size() < count);
     }
-    return found;
+    return PackedList.strings(found);
   }
 
   /** A list that is never empty runs out of positions after 2^47 pushes at one end. */

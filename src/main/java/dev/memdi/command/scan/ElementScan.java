@@ -6,6 +6,7 @@ import dev.memdi.api.Element;
 import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
+import dev.memdi.api.PackedList;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
@@ -77,8 +78,7 @@ public final class ElementScan {
         step(from.after(), limit),
         answers -> {
           ScanRun.Slice slice = slice(from.after(), limit, (Result.Elements) answers.result(0));
-          List<ReplyValue> found = slice.matches().stream().map(ReplyValue::bulk).toList();
-          return run.reply(ReplyValue.array(found), slice.last());
+          return run.reply(ReplyValue.array(slice.matches()), slice.last());
         });
   }
 
@@ -93,22 +93,31 @@ public final class ElementScan {
     List<Element> found = read.elements();
     Comparator<Element> order = after.isEmpty() && !read.more() ? orderOfRedis(found) : null;
     List<Element> page =
-        order == null
-            ? found.subList(0, Math.min(limit, found.size()))
-            : found.stream().sorted(order).toList();
-    List<Bytes> matches = new ArrayList<>();
+        order != null
+            ? found.stream().sorted(order).toList()
+            : found.size() > limit ? found.subList(0, limit) : found;
+    boolean more = read.more() || page.size() < found.size();
+    return new ScanRun.Slice(
+        page.size(), matches(page), more ? Optional.of(page.getLast().name()) : Optional.empty());
+  }
+
+  private List<ReplyValue> matches(List<Element> page) {
+    boolean values = type != CollectionType.SET && options.withValues();
+    if (type != CollectionType.SORTED_SET && pages.takesAll(options.match())) {
+      return PackedList.bulks(page, true, values);
+    }
+    List<ReplyValue> matches = new ArrayList<>();
     for (Element element : page) {
-      Bytes value = options.withValues() ? element.value() : Bytes.EMPTY;
+      Bytes value = values ? element.value() : Bytes.EMPTY;
       if (pages.matches(options.match(), element.name(), value)) {
-        matches.add(element.name());
-        if (type != CollectionType.SET && options.withValues()) {
-          matches.add(type == CollectionType.SORTED_SET ? Scores.text(value) : value);
+        matches.add(ReplyValue.bulk(element.name()));
+        if (values) {
+          matches.add(
+              ReplyValue.bulk(type == CollectionType.SORTED_SET ? Scores.text(value) : value));
         }
       }
     }
-    boolean more = read.more() || page.size() < found.size();
-    return new ScanRun.Slice(
-        page.size(), matches, more ? Optional.of(page.getLast().name()) : Optional.empty());
+    return matches;
   }
 
   /** The order that Redis keeps a whole collection in, if it is small and has one; else null. */

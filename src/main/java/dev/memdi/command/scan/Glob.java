@@ -39,24 +39,32 @@ public final class Glob {
     return (long) pattern.length + (long) text.length() * Math.max(1, pattern.length - star);
   }
 
-  public boolean matches(Bytes text) {
+  boolean matchesAll() {
+    return pattern.length == 1 && pattern[0] == '*';
+  }
+
+  public boolean matches(Bytes name) {
+    byte[] text = name.array();
     int at = 0;
     int in = 0;
     int star = -1; // position after the last star, and where its match in the text ends
     int tried = 0;
-    while (in < text.length()) {
+    while (in < text.length) {
       if (at < pattern.length && pattern[at] == '*') {
-        star = ++at;
-        tried = in;
+        if (++at == pattern.length) {
+          return true;
+        }
+        star = at;
+        in = tried = candidate(star, text, in);
         continue;
       }
-      int next = at < pattern.length ? one(at, text.at(in)) : -1;
+      int next = at < pattern.length ? one(at, text[in]) : -1;
       if (next >= 0) {
         at = next;
         in++;
       } else if (star >= 0) {
         at = star;
-        in = ++tried;
+        in = tried = candidate(star, text, tried + 1);
       } else {
         return false;
       }
@@ -65,6 +73,18 @@ public final class Glob {
       at++;
     }
     return at == pattern.length;
+  }
+
+  /** Skips the bytes of the text that differ from a plain character of the pattern. */
+  private int candidate(int at, byte[] text, int from) {
+    byte wanted = pattern[at];
+    int in = from;
+    if (wanted != '*' && wanted != '?' && wanted != '[' && wanted != '\\') {
+      while (in < text.length && text[in] != wanted) {
+        in++;
+      }
+    }
+    return in;
   }
 
   /**

@@ -1,7 +1,7 @@
 package dev.memdi.command.scan;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.PackedList;
+import dev.memdi.api.PackedReplies;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CommandException;
@@ -9,12 +9,10 @@ import java.util.List;
 
 /** Collects keys for a reply, up to its maximum size. */
 public final class KeyList {
-  private static final int OVERHEAD = 16;
   private static final int GROWTH = 16;
 
-  private final List<ReplyValue> keys = new PackedList<>();
+  private final PackedReplies keys = new PackedReplies();
   private final long limit;
-  private long bytes;
 
   public KeyList(long limit) {
     this.limit = limit;
@@ -22,13 +20,15 @@ public final class KeyList {
 
   /** Adds a key; returns false if the reply is then too large. */
   public boolean add(Bytes key) {
-    bytes += key.length() + OVERHEAD;
-    keys.add(ReplyValue.bulk(key));
-    return fits();
+    return keys.addBulk(key.array(), 0, key.length()) && fits();
+  }
+
+  void addAll(List<ReplyValue> items) {
+    keys.addFrom(items, 0, 1);
   }
 
   public boolean fits() {
-    return bytes <= limit;
+    return keys.estimate() <= limit;
   }
 
   /**
@@ -36,10 +36,10 @@ public final class KeyList {
    * {@code again} without the list, since waiting lists would fill the heap.
    */
   void whenPaid(KeyPages pages, Runnable next, Runnable again) {
-    if (bytes <= pages.reservedBytes()) {
+    if (keys.estimate() <= pages.reservedBytes()) {
       next.run();
     } else {
-      pages.reserve(Math.min(GROWTH * bytes, limit), again);
+      pages.reserve(Math.min(GROWTH * keys.estimate(), limit), again);
     }
   }
 
@@ -53,7 +53,7 @@ public final class KeyList {
 
   /** The error reply if the keys did not fit. */
   public ReplyValue tooLarge(String advice) {
-    Refusal refusal = new Refusal.TooLarge("the answer", bytes, limit);
+    Refusal refusal = new Refusal.TooLarge("the answer", keys.estimate(), limit);
     return new ReplyValue.Failure(CommandException.line(refusal) + ": " + advice);
   }
 }

@@ -67,6 +67,11 @@ public interface KeyPages {
     return glob.matches(name);
   }
 
+  /** Whether {@link #matches} need not be asked: all names match, and it counts nothing. */
+  default boolean takesAll(Glob glob) {
+    return glob.matchesAll();
+  }
+
   /** Whether the keyspace has more databases than 0. */
   default boolean hasDatabases() {
     return true;

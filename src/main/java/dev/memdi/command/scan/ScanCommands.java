@@ -115,12 +115,12 @@ public final class ScanCommands {
   }
 
   private ScanRun.Slice slice(ScanOptions options, Result.Page page) {
-    List<Bytes> found = new ArrayList<>();
+    List<ReplyValue> found = new ArrayList<>();
     for (Result.Entry entry : page.entries()) {
       Bytes name = Database.name(entry.key());
       if ((options.type().isEmpty() || options.type().equalsIgnoreCase(pages.typeOf(entry)))
           && pages.matches(options.match(), name, Bytes.EMPTY)) {
-        found.add(name);
+        found.add(ReplyValue.bulk(name));
       }
     }
     return new ScanRun.Slice(page.entries().size(), found, lastKey(page).map(Key::bytes));
@@ -231,7 +231,8 @@ public final class ScanCommands {
         page -> {
           Optional<Key> last = lastKey(page);
           List<Range> rest = last.isPresent() ? ranges : ranges.subList(1, ranges.size());
-          List<Key> keys = page.entries().stream().map(Result.Entry::key).toList();
+          List<Key> keys = new ArrayList<>(page.entries().size());
+          page.entries().forEach(entry -> keys.add(entry.key()));
           visitor.visit(keys, () -> walk(rest, last, read + 1, visitor, end));
         };
     Range range = ranges.getFirst();

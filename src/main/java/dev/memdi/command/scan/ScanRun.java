@@ -13,7 +13,7 @@ final class ScanRun implements Runnable {
    * @param matches what the reply shows of the examined keys or elements
    * @param last the name after which the scan continues; empty at its end
    */
-  record Slice(int examined, List<Bytes> matches, Optional<Bytes> last) {}
+  record Slice(int examined, List<ReplyValue> matches, Optional<Bytes> last) {}
 
   interface Source {
     void read(Optional<Bytes> after, int limit, Consumer<Slice> next);
@@ -43,7 +43,7 @@ final class ScanRun implements Runnable {
         after,
         Math.min(left, ScanPages.size(pages.largestPage(), slices)),
         slice -> {
-          slice.matches.forEach(found::add);
+          found.addAll(slice.matches);
           if (slice.last.isEmpty() || slice.examined >= left || !found.fits()) {
             pages.reply(reply(found.reply(), slice.last));
           } else {

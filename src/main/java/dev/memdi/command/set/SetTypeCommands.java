@@ -69,7 +69,7 @@ public final class SetTypeCommands {
   }
 
   private static List<ReplyValue> names(StepAnswers answers) {
-    return PackedList.of(answers.elements(0), member -> ReplyValue.bulk(member.name()));
+    return PackedList.bulks(answers.elements(0), true, false);
   }
 
   private static ReplyValue members(StepAnswers answers) {

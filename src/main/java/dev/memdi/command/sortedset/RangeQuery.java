@@ -69,24 +69,27 @@ final class RangeQuery {
   static DataCommand.Action reading(@Nullable By fixed, boolean reverse) {
     return (in, keys) -> {
       RangeQuery query = new RangeQuery(in, 1, fixed, reverse);
-      return Scored.reply(query.find(keys), query.withScores);
+      return Scored.reply(found -> query.find(keys, found), query.withScores);
     };
   }
 
   static ReplyValue store(Arguments in, Keys keys) {
-    List<Scored> found = new RangeQuery(in, 2, null, false).find(keys);
+    List<Scored> found = ScoredList.from(it -> new RangeQuery(in, 2, null, false).find(keys, it));
     return SortedSetView.store(keys, in.key(1), found, Cause.ZRANGESTORE);
   }
 
-  private List<Scored> find(Keys keys) {
+  private void find(Keys keys, Scored.Visitor found) {
     if (by == By.RANK) {
       long start = in.integer(source + 1);
       long stop = in.integer(source + 2);
-      return new SortedSetView(keys, in.key(source)).range(start, stop, reverse);
+      // All members need no size, which old logs count as work.
+      stop = start == 0 && stop == -1 && keys.allowsLargeData() ? Long.MAX_VALUE : stop;
+      new SortedSetView(keys, in.key(source)).range(start, stop, reverse, found);
+      return;
     }
     MemberRange range =
         by.range(in.argument(source + (reverse ? 2 : 1)), in.argument(source + (reverse ? 1 : 2)));
-    return new SortedSetView(keys, in.key(source))
-        .range(range, reverse, offset, limit < 0 ? Long.MAX_VALUE : limit);
+    new SortedSetView(keys, in.key(source))
+        .range(range, reverse, offset, limit < 0 ? Long.MAX_VALUE : limit, found);
   }
 }

@@ -1,23 +1,31 @@
 package dev.memdi.command.sortedset;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.PackedList;
+import dev.memdi.api.PackedReplies;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.Doubles;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** A member of a sorted set with its score. */
 public record Scored(Bytes member, double score) {
-  /** The members, or pairs of a member and its score. */
-  static ReplyValue reply(List<Scored> all, boolean withScores) {
-    List<ReplyValue> items = new PackedList<>();
-    for (Scored each : all) {
-      items.add(ReplyValue.bulk(each.member));
-      if (withScores) {
-        items.add(Doubles.reply(each.score));
-      }
-    }
+  /** Visits members in an array that it must neither change nor keep. Returns whether to go on. */
+  public interface Visitor {
+    boolean visit(byte[] array, int from, int to, double score);
+  }
+
+  /** The members that a source visits, or pairs of a member and its score. */
+  static ReplyValue reply(Consumer<Visitor> source, boolean withScores) {
+    PackedReplies items = new PackedReplies();
+    source.accept((array, from, to, score) ->
+        items.addBulk(array, from, to) && (!withScores || Doubles.addTo(items, score)));
     return withScores ? ReplyValue.pairs(items) : ReplyValue.array(items);
+  }
+
+  static ReplyValue reply(List<Scored> all, boolean withScores) {
+    return reply(
+        to -> all.forEach(it -> to.visit(it.member.array(), 0, it.member.length(), it.score)),
+        withScores);
   }
 
   ReplyValue pair() {

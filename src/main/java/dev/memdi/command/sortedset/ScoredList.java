@@ -7,6 +7,7 @@ import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.RandomAccess;
+import java.util.function.Consumer;
 
 /** Members with their scores, in a few bytes each. The list only grows. */
 public final class ScoredList extends AbstractList<Scored> implements RandomAccess {
@@ -42,6 +43,13 @@ public final class ScoredList extends AbstractList<Scored> implements RandomAcce
     scores = size < scores.length ? scores : Arrays.copyOf(scores, size + size / 2);
     scores[size] = scored.score();
     return members.add(scored.member());
+  }
+
+  /** The members that a source visits. */
+  static ScoredList from(Consumer<Scored.Visitor> source) {
+    ScoredList all = new ScoredList();
+    source.accept((array, from, to, it) -> all.add(new Scored(Bytes.copyOf(array, from, to), it)));
+    return all;
   }
 
   void setLastScore(double score) {

@@ -78,7 +78,7 @@ public final class Scores {
   }
 
   private static int header(byte[] form, int start) {
-    return (int) read(form, start, 0, 1) - ZERO;
+    return (form[start] < 0 ? form[start] & 0xFF : ~form[start] & 0xFF) - ZERO;
   }
 
   private static long code(byte[] form, int start, int header) {

@@ -135,65 +135,47 @@ public final class SortedSetView {
 
   /** The members with these ranks, both inclusive. A negative rank counts from the other end. */
   public List<Scored> range(long start, long stop, boolean reverse) {
+    return ScoredList.from(found -> range(start, stop, reverse, found));
+  }
+
+  void range(long start, long stop, boolean reverse, Scored.Visitor found) {
     long size = start == 0 && stop >= 0 ? Long.MAX_VALUE : size();
     long first = firstRank(start, size);
     long count = lastRank(stop, size) - first + 1;
-    if (count <= 0) {
-      return List.of();
+    if (count > 0) {
+      MemberRange range =
+          first == 0
+              ? MemberRange.ALL
+              : startingAt(MemberRange.ALL, reverse ? size - 1 - first : first, reverse);
+      range(range, reverse, 0, count, found);
     }
-    MemberRange range =
-        first == 0
-            ? MemberRange.ALL
-            : startingAt(MemberRange.ALL, reverse ? size - 1 - first : first, reverse);
-    return range(range, reverse, 0, count);
   }
 
-  /**
-   * Visits the scores from {@code min} on and below {@code max} until the visitor returns false.
-   */
-  public void scan(double min, double max, Predicate<Scored> visitor) {
+  /** Visits the scores from {@code min} on and below {@code max}. */
+  public void scan(double min, double max, Scored.Visitor visitor) {
     MemberRange range = new MemberRange(false, Scores.encode(min), Scores.encode(max));
-    scan(range, false, each -> visitor.test(scored(each, false)));
+    range(range, false, 0, Long.MAX_VALUE, visitor);
   }
 
-  /** At most {@code limit} members of a range, after the first {@code offset}. */
-  List<Scored> range(MemberRange range, boolean reverse, long offset, long limit) {
+  /** Visits at most {@code limit} members of a range, after the first {@code offset}. */
+  void range(MemberRange range, boolean reverse, long offset, long limit, Scored.Visitor found) {
     if (limit == 0 || offset < 0) {
-      return List.of();
+      return;
     }
     if (offset > FEW) {
       long start = rankOfStart(range);
       long end = rankOfEnd(range);
-      return offset >= end - start
-          ? List.of()
-          : range(
-              startingAt(range, reverse ? end - 1 - offset : start + offset, reverse),
-              reverse,
-              0,
-              limit);
+      if (offset < end - start) {
+        long rank = reverse ? end - 1 - offset : start + offset;
+        range(startingAt(range, rank, reverse), reverse, 0, limit, found);
+      }
+      return;
     }
-    List<Scored> found = new ScoredList();
-    long[] skipped = {0};
-    if (range.byName()) {
-      scan(
-          range,
-          reverse,
-          each -> skipped[0]++ < offset || (found.add(scored(each, true)) && found.size() < limit));
-      return found;
-    }
-    Predicate<ElementSlice> visitor =
-        each ->
-            skipped[0]++ < offset
-                || (found.add(scored(each.nameArray(), each.nameFrom(), each.nameTo()))
-                    && found.size() < limit);
-    byScore.walk(range.from(), range.to(), reverse, visitor);
-    isLarge |= skipped[0] > 0;
-    scanIfSmall(
+    long[] seen = {-offset};
+    scan(
         range,
         reverse,
-        each ->
-            visitor.test(new ElementSlice().setName(each.name().array(), 0, each.name().length())));
-    return found;
+        each -> seen[0]++ < 0 || (visit(each, range.byName(), found) && seen[0] < limit));
   }
 
   long count(MemberRange range) {
@@ -210,7 +192,9 @@ public final class SortedSetView {
   }
 
   List<Scored> sample(long seed, long count, boolean distinct) {
-    return byName.sample(seed, count, distinct).stream().map(each -> scored(each, true)).toList();
+    return byName.sample(seed, count, distinct).stream()
+        .map(each -> new Scored(each.name(), Scores.decode(each.value())))
+        .toList();
   }
 
   boolean remove(Bytes member) {
@@ -223,7 +207,7 @@ public final class SortedSetView {
 
   /** Removes and returns the members at one end. */
   List<Scored> pop(long count, boolean highest) {
-    List<Scored> taken = range(MemberRange.ALL, highest, 0, count);
+    List<Scored> taken = ScoredList.from(it -> range(MemberRange.ALL, highest, 0, count, it));
     removeRun(highest ? taken.reversed() : taken, false);
     return taken;
   }
@@ -242,7 +226,10 @@ public final class SortedSetView {
         (range.to() == null || isEmpty(new MemberRange(range.byName(), range.to(), null)))
             && (range.from() == null
                 || isEmpty(new MemberRange(range.byName(), null, range.from())));
-    return isAll ? clear() : removeRun(range(range, false, 0, Long.MAX_VALUE), range.byName());
+    return isAll
+        ? clear()
+        : removeRun(
+            ScoredList.from(it -> range(range, false, 0, Long.MAX_VALUE, it)), range.byName());
   }
 
   /** Part 1 is deleted with the key. */
@@ -303,9 +290,9 @@ public final class SortedSetView {
   }
 
   /** Tries the stored order first, so that a large set need not be asked for its form. */
-  private void scan(MemberRange range, boolean reverse, Predicate<Element> visitor) {
+  private void scan(MemberRange range, boolean reverse, Predicate<ElementSlice> visitor) {
     part(range)
-        .scan(
+        .walk(
             range.from(),
             range.to(),
             reverse,
@@ -313,13 +300,10 @@ public final class SortedSetView {
               isLarge |= !range.byName();
               return visitor.test(each);
             });
-    scanIfSmall(range, reverse, visitor);
-  }
-
-  private void scanIfSmall(MemberRange range, boolean reverse, Predicate<Element> visitor) {
     if (!range.byName() && !isLarge()) {
+      ElementSlice slice = new ElementSlice();
       for (Bytes name : reverse ? sorted().reversed() : sorted()) {
-        if (range.contains(name) && !visitor.test(new Element(name, Bytes.EMPTY))) {
+        if (range.contains(name) && !visitor.test(slice.setName(name.array(), 0, name.length()))) {
           return;
         }
       }
@@ -334,7 +318,17 @@ public final class SortedSetView {
   /** The names that part 1 of a small set would have. */
   private List<Bytes> sorted() {
     List<Bytes> names = new ArrayList<>();
-    byName.scan(null, null, false, each -> names.add(each.value().concat(each.name())));
+    byName.walk(
+        null,
+        null,
+        false,
+        each -> {
+          int score = each.valueTo() - each.valueFrom();
+          byte[] name = new byte[(int) each.length()];
+          System.arraycopy(each.valueArray(), each.valueFrom(), name, 0, score);
+          System.arraycopy(each.nameArray(), each.nameFrom(), name, score, name.length - score);
+          return names.add(Bytes.wrap(name));
+        });
     Collections.sort(names);
     return names;
   }
@@ -355,16 +349,13 @@ public final class SortedSetView {
     return isByName ? each.member() : Scores.encode(each.score()).concat(each.member());
   }
 
-  private static Scored scored(Element element, boolean isByName) {
-    Bytes name = element.name();
+  private static boolean visit(ElementSlice each, boolean isByName, Scored.Visitor visitor) {
+    byte[] name = each.nameArray();
+    int from = each.nameFrom();
     return isByName
-        ? new Scored(name, Scores.decode(element.value()))
-        : scored(name.array(), 0, name.length());
-  }
-
-  /** Decodes a name of part 1. */
-  private static Scored scored(byte[] array, int from, int to) {
-    return new Scored(
-        Bytes.copyOf(array, from + Scores.length(array, from), to), Scores.decode(array, from));
+        ? visitor.visit(
+            name, from, each.nameTo(), Scores.decode(each.valueArray(), each.valueFrom()))
+        : visitor.visit(
+            name, from + Scores.length(name, from), each.nameTo(), Scores.decode(name, from));
   }
 }

@@ -25,6 +25,8 @@ class SearchAreaTest {
         long score = new Place(j == 0 ? 180 : Math.IEEEremainder(longitude, 360), latitude).score();
         if (!Double.isNaN(area.metersTo(Place.of((double) score)))) {
           inside++;
+          double cosine = StrictMath.cos(Place.radians(centre.latitude()));
+          assertThat(area.isFar(Place.of((double) score), cosine)).isFalse();
           assertThat(
                   cells.stream().filter(each -> each.min() <= score && score < each.max()).count())
               .as("score %d in %s", score, area)

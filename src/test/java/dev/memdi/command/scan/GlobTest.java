@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
 import java.time.Duration;
+import java.util.Random;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,21 @@ class GlobTest {
       })
   void matches(String pattern, String text, boolean matches) {
     assertThat(Glob.of(Bytes.utf8(pattern)).matches(Bytes.utf8(text))).isEqualTo(matches);
+  }
+
+  @Test
+  void matchesLikeARegularExpression() {
+    Random random = new Random(1);
+    String[] parts = {"a", "b", "*", "*", "?", "[ab]", "\\c"};
+    for (int i = 0; i < 20_000; i++) {
+      StringBuilder pattern = new StringBuilder();
+      random.ints(random.nextInt(6), 0, parts.length).forEach(at -> pattern.append(parts[at]));
+      StringBuilder text = new StringBuilder();
+      random.ints(random.nextInt(7), 'a', 'd').forEach(text::appendCodePoint);
+      String regex = pattern.toString().replace("\\", "").replace('?', '.').replace("*", ".*");
+
+      matches(pattern.toString(), text.toString(), text.toString().matches(regex));
+    }
   }
 
   @Test

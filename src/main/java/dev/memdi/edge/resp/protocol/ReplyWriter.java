@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp.protocol;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.PackedReplies;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.edge.output.PacedOutput;
@@ -28,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplyWriter {
   private static final int SMALL = 256;
-  private static final int MAX_NUMBER = 20;
   private static final byte[] OK = {'+', 'O', 'K', '\r', '\n'};
   private static final byte[] TEXT = {'t', 'x', 't'};
 
@@ -72,7 +72,7 @@ public final class ReplyWriter {
         if (inner.next == inner.items.size()) {
           open.pop();
         } else {
-          out.item(inner.items, inner.next++, inner.nested);
+          inner.next += out.items(inner.items, inner.next, inner.nested);
         }
       }
       if (open.isEmpty() && out.length > 0) {
@@ -197,26 +197,14 @@ public final class ReplyWriter {
 
   public void bulk(Bytes bytes) {
     int size = bytes.length();
-    if (size >= 100) {
-      line('$', bytes.length());
+    if (size >= largeValue) {
+      line('$', size);
       put(bytes.array());
       end();
-      return;
+    } else {
+      makeSpace(size + PackedReplies.FRAME);
+      length = PackedReplies.putBulk(bytes.array(), 0, size, array, length);
     }
-    makeSpace(size + "$99\r\n\r\n".length());
-    byte[] out = array;
-    int at = length;
-    out[at++] = '$';
-    if (size >= 10) {
-      out[at++] = (byte) ('0' + size / 10);
-    }
-    out[at++] = (byte) ('0' + size % 10);
-    out[at++] = '\r';
-    out[at++] = '\n';
-    System.arraycopy(bytes.array(), 0, out, at, size);
-    out[at + size] = '\r';
-    out[at + size + 1] = '\n';
-    length = at + size + 2;
   }
 
   /** Writes the reply of a command on keys. */
@@ -227,7 +215,7 @@ public final class ReplyWriter {
       case ReplyValue.Simple(String line) -> simple(line);
       case ReplyValue.Null(boolean ofArray) when ofArray -> nullArray();
       case ReplyValue.Null _ -> nullValue();
-      case ReplyValue.Real(Bytes text) when version == 3 -> line(',', text.utf8());
+      case ReplyValue.Real(Bytes text) when version == 3 -> line(',', text.array());
       case ReplyValue.Real(Bytes text) -> bulk(text);
       case ReplyValue.Failure(String line) -> error(line);
       case ReplyValue.Bool(boolean flag) when version == 3 -> line('#', flag ? "t" : "f");
@@ -258,24 +246,31 @@ public final class ReplyWriter {
       open.push(new OpenAggregate(items, nested, 0));
       return;
     }
-    for (int i = 0; i < items.size(); i++) {
+    for (int i = 0; i < items.size(); i += items(items, i, nested)) {
       if (copied > MAX_AT_ONCE && items.size() - i > FEW_ITEMS) {
         defer(new OpenAggregate(items, nested, i));
         return;
       }
-      item(items, i, nested);
     }
   }
 
-  private void item(List<ReplyValue> items, int i, boolean nested) {
+  /** Writes one item, or the block that it begins. Returns the number of items. */
+  private int items(List<ReplyValue> items, int i, boolean nested) {
+    byte[] block = !nested && items instanceof PackedReplies all ? all.blockAt(i, version) : null;
+    if (block != null) {
+      put(block);
+      return Math.min(PackedReplies.BLOCK, items.size() - i);
+    }
     if (nested && i % 2 == 0) {
       array(2);
     }
-    if (items.get(i) instanceof ReplyValue.Bulk item) { // the switch is too large to be inlined
-      bulk(item.bytes());
+    ReplyValue item = items.get(i);
+    if (item instanceof ReplyValue.Bulk(Bytes bytes)) { // the switch is too large to be inlined
+      bulk(bytes);
     } else {
-      value(items.get(i));
+      value(item);
     }
+    return 1;
   }
 
   private void defer(OpenAggregate rest) {
@@ -347,30 +342,20 @@ public final class ReplyWriter {
   }
 
   private void line(char kind, String rest) {
+    line(kind, rest.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private void line(char kind, byte[] rest) {
     makeSpace(1);
     array[length++] = (byte) kind;
-    put(rest.getBytes(StandardCharsets.UTF_8));
+    put(rest);
     end();
   }
 
   private void line(char kind, long number) {
-    if (number < 0) {
-      line(kind, Long.toString(number));
-      return;
-    }
-    makeSpace(MAX_NUMBER);
-    array[length++] = (byte) kind;
-    int digits = 1;
-    for (long rest = number; rest > 9; rest /= 10) {
-      digits++;
-    }
-    long rest = number;
-    for (int at = length + digits - 1; at >= length; at--) {
-      array[at] = (byte) ('0' + rest % 10);
-      rest /= 10;
-    }
-    length += digits;
-    end();
+    makeSpace(PackedReplies.FRAME);
+    array[length] = (byte) kind;
+    length = PackedReplies.putNumber(number, array, length + 1);
   }
 
   private void put(byte[] bytes) {

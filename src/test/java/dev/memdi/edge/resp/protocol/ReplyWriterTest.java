@@ -2,6 +2,8 @@ package dev.memdi.edge.resp.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.Bytes;
+import dev.memdi.api.PackedReplies;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.edge.output.PacedOutput;
 import dev.memdi.memory.Accounts;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class ReplyWriterTest {
@@ -37,6 +40,40 @@ class ReplyWriterTest {
     for (int length = 0; length < 300; length++) {
       String text = "x".repeat(length);
       assertThat(written(2, Reply.bulk(text))).isEqualTo("$" + length + "\r\n" + text + "\r\n");
+    }
+  }
+
+  @Test
+  void packedItemsAreWrittenLikeObjects() {
+    Random random = new Random(1);
+    for (int round = 0; round < 100; round++) {
+      PackedReplies packed = new PackedReplies();
+      List<ReplyValue> plain = new ArrayList<>();
+      int kinds = 1 + random.nextInt(6);
+      for (int left = 2 * random.nextInt(200); left > 0; left--) {
+        long number = random.nextLong() >> random.nextInt(64);
+        Bytes text = Bytes.utf8("x".repeat(random.nextInt(round % 4 == 0 ? 2100 : 70)));
+        ReplyValue real = new ReplyValue.Real(Bytes.utf8("" + number));
+        int kind = random.nextInt(50) == 0 ? random.nextInt(kinds) : 0;
+        plain.add(
+            switch (kind) {
+              case 0 -> ReplyValue.bulk(text);
+              case 1 -> real;
+              case 2 -> ReplyValue.array(ReplyValue.integer(number), real);
+              case 3 -> ReplyValue.array(ReplyValue.bulk(text));
+              case 4 -> ReplyValue.map(List.of(real, real));
+              default -> ReplyValue.NULL;
+            });
+        var _ =
+            kind == 0
+                ? packed.addBulk(text.array(), 0, text.length())
+                : kind == 1 ? packed.addReal(number) : packed.add(plain.getLast());
+      }
+      ReplyValue.Shape shape = ReplyValue.Shape.values()[round % 5];
+      for (int version : List.of(2, 3)) {
+        assertThat(written(version, Reply.of(new ReplyValue.Aggregate(shape, packed))))
+            .isEqualTo(written(version, Reply.of(new ReplyValue.Aggregate(shape, plain))));
+      }
     }
   }
 
