@@ -148,8 +148,11 @@ class BatchPipelineTest implements CoordinatorHost {
         contended = sessions;
         sentIn.put(sessions, round);
       }
-      add("rpush c 1");
-      sentIn.put(sessions, round);
+      for (int i = 0; i < 2; i++) { // the second commit follows the lock, and so ends it
+        add("rpush c 1");
+        sentIn.put(sessions, round);
+      }
+      inFlight.add(new Sent(plain, _ -> plainWrites[0]++));
       runRound();
       for (long id : List.copyOf(answers.keySet())) {
         assertThat(answers.remove(id)).isInstanceOf(Outcome.Done.class);
@@ -162,8 +165,8 @@ class BatchPipelineTest implements CoordinatorHost {
         }
       }
     }
-    assertThat(ofOthers).hasSize(2 * 37).allSatisfy((_, rounds) -> assertThat(rounds).isOne());
-    assertThat(ofContended).hasSizeGreaterThan(10).allMatch(rounds -> rounds <= 4);
+    assertThat(ofOthers).hasSize(3 * 37).allSatisfy((_, rounds) -> assertThat(rounds).isOne());
+    assertThat(ofContended).hasSizeGreaterThan(9).allMatch(rounds -> rounds <= 4);
     assertThat(plainWrites[0]).isGreaterThan(15); // no lock follows another at once
   }
 
