@@ -11,6 +11,7 @@ public final class Doubles {
   private static final Pattern HEXADECIMAL =
       Pattern.compile("[+-]?+0x(\\p{XDigit}++\\.?+\\p{XDigit}*+|\\.\\p{XDigit}++)(p[+-]?+\\d++)?+");
   private static final int MAX_LENGTH = 5120;
+  private static final int EXACT_DIGITS = 15;
 
   /** Whole numbers up to this size are printed with all their digits. */
   private static final double WHOLE = 0x1p62;
@@ -19,23 +20,37 @@ public final class Doubles {
 
   /** The number, which may be infinite; NaN if the argument is none, or is out of range. */
   public static double parse(Bytes argument) {
-    long whole = 0;
-    int digits = 0;
-    while (digits < Math.min(argument.length(), 15)
-        && argument.at(digits) >= '0'
-        && argument.at(digits) <= '9') {
-      whole = 10 * whole + argument.at(digits++) - '0';
-    }
-    if (digits > 0 && digits == argument.length()) {
-      return (double) whole;
-    }
-    if (argument.length() > MAX_LENGTH) {
-      return Double.NaN;
+    double plain = parsePlain(argument.array());
+    if (!Double.isNaN(plain) || argument.length() > MAX_LENGTH) {
+      return plain;
     }
     String text = Arguments.lower(argument);
     double number = parse(text);
     boolean overflows = Double.isInfinite(number) && !text.contains("inf");
     return overflows || (number == 0 && !isZero(text)) ? Double.NaN : number;
+  }
+
+  /**
+   * A short number without an exponent; else NaN. Its digits and their power of ten are exact as
+   * doubles, so the one division rounds correctly (Clinger).
+   */
+  private static double parsePlain(byte[] text) {
+    boolean isNegative = text.length > 0 && text[0] == '-';
+    long whole = 0;
+    long power = 0; // until the point
+    int digits = 0;
+    for (int at = isNegative ? 1 : 0; at < text.length; at++) {
+      if (text[at] == '.' && power == 0) {
+        power = 1;
+      } else if (text[at] < '0' || text[at] > '9' || ++digits > EXACT_DIGITS) {
+        return Double.NaN;
+      } else {
+        whole = 10 * whole + text[at] - '0';
+        power *= 10;
+      }
+    }
+    double magnitude = digits == 0 ? Double.NaN : (double) whole / (double) Math.max(power, 1);
+    return isNegative ? -magnitude : magnitude;
   }
 
   private static double parse(String text) {

@@ -58,4 +58,20 @@ class ScoresTest {
       assertThat(Doubles.parse(Scores.text(form))).isEqualTo(score);
     }
   }
+
+  @Test
+  void plainNumbersAreParsedAsJavaDoes() {
+    Random random = new Random(1);
+    for (int i = 0; i < 20_000; i++) {
+      StringBuilder text = new StringBuilder(random.nextBoolean() ? "" : "-");
+      random.ints(random.nextInt(20), 0, 10).forEach(text::append);
+      for (int marks = random.nextInt(3); marks > 0; marks--) {
+        text.insert(random.nextInt(text.length() + 1), random.nextInt(9) == 0 ? '-' : '.');
+      }
+      String number = text.toString();
+      Double expected =
+          number.matches("-?(\\d+\\.?\\d*|\\.\\d+)") ? Double.parseDouble(number) : Double.NaN;
+      assertThat((Object) Doubles.parse(Bytes.utf8(number))).as(number).isEqualTo(expected);
+    }
+  }
 }
