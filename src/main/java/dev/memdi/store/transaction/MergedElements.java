@@ -214,6 +214,12 @@ final class MergedElements extends Elements implements OrderedCells {
   }
 
   @Override
+  public @Nullable StoredValue end(byte[] prefix, boolean last) {
+    Origin origin = origin(prefix);
+    return merged(origin.cells().end(origin.key(prefix), last), prefix);
+  }
+
+  @Override
   public long rank(byte[] prefix, byte[] key) {
     Origin origin = origin(prefix);
     return origin.cells().rank(origin.key(prefix), origin.key(key));
