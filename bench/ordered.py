@@ -13,9 +13,9 @@ Needs redis-benchmark and redis-cli, and takes a few minutes.
 import argparse, os, statistics, subprocess, tempfile, time
 
 import loads
-from read_cost import command
 from cluster import EIGHT_SHARDS
 from systems import VALUE, Memdi, end
+from wide_cases import encode
 from write_cost import Costs
 
 
@@ -66,7 +66,7 @@ def main():
     with tempfile.TemporaryDirectory(prefix="ordered-") as folder:
         args.commands, clusters = os.path.join(folder, "commands"), []
         with open(args.commands, "wb") as commands:
-            commands.writelines(command("SET", "key:%d" % number, VALUE) for number in range(args.sets))
+            commands.writelines(encode(["SET", "key:%d" % number, VALUE]) for number in range(args.sets))
         try:
             for number, own in enumerate(([], ["memdi.node.resp.ordered-writes=off"])):
                 options = [word for setting in args.set + own for word in ("--set", setting)]

@@ -20,7 +20,6 @@ works: disk      writes on the disks of a majority: memdi by the Redis protocol,
        wait      writes in memory beside a Redis primary with two replicas, each SET followed by WAIT 1
        shards    writes to all eight shards beside writes to one that another node leads; shards-memory: the same in memory
        one       one node of memdi, one Redis: GET and SET, 50 connections, pipelines of 1, 16, 64
-       types     the same with LPUSH, LPOP, HSET, SADD, ZADD, ZRANGE and XADD, pipelines of 1 and 16
 
 Needs (Debian's names) wrk, redis-tools, redis-server, etcd-server, and Linux.
 """
@@ -221,33 +220,8 @@ def one(run, folder, tmpfs):
                  [(50, 1), (50, 16), (50, 64)])
 
 
-def types(run, folder, tmpfs):
-    """One key for each command, as in redis-benchmark's own tests. Each measurement starts with a new one."""
-    memdi, peer = OneMemdi(folder), Redis(folder, append_only=False)
-    yield memdi, peer
-    value, member = "v" * 16, "member:__rand_int__"
-    zadd = ["ZADD", "k", "__rand_int__", member]
-    fills = {"LPOP": lambda count: (["LPUSH", "k"] + [value] * 100, count // 100 + 1000),
-             "ZRANGE": lambda count: (zadd, 30000)}
-
-    def asks(port, command):
-        def ask(connections, pipeline, seconds):
-            count = seconds * (80000 if pipeline == 1 else 500000)
-            subprocess.run(["redis-cli", "-p", str(port), "DEL", "k"], stdout=subprocess.DEVNULL, check=True)
-            if command[0] in fills:
-                fill, requests = fills[command[0]](count)
-                redis_benchmark(port, fill, 10, 16, 0, requests=requests)
-            return redis_benchmark(port, command, connections, pipeline, 0, requests=count)
-        return ask
-
-    for command in (["LPUSH", "k", value], ["LPOP", "k"], ["HSET", "k", member, value], ["SADD", "k", member], zadd,
-                    ["ZRANGE", "k", "0", "9"], ["XADD", "k", "*", "field", value]):
-        run.work("one node, " + command[0], [Contender("memdi", memdi, asks(memdi.resp, command)),
-                                             Contender("redis", peer, asks(peer.resp, command))], [(50, 1), (50, 16)])
-
-
 WORKS = {"disk": disk, "shards": shards, "reads": reads, "etcd": etcd, "wait": wait,
-         "shards-memory": functools.partial(shards, durable=False), "one": one, "types": types}
+         "shards-memory": functools.partial(shards, durable=False), "one": one}
 
 
 def measured(run, work, folder, tmpfs):
