@@ -28,7 +28,7 @@ x-environment: &environment
   # If 0.6.0 has used the volumes, run docker compose stop, and remove the # below before the next start.
   #MEMDI_CLUSTER_AUTHENTICATION: "on"
   # Each of the three may take a quarter of the machine's memory for its heap. Where a container has the
-  # machine to itself, it takes 70 %.
+  # machine to itself, it takes 70 % or more.
   JDK_JAVA_OPTIONS: -XX:MaxRAMPercentage=25
 
 services:

@@ -12,7 +12,7 @@ imagePullSecrets: []
 # The number of nodes. Drain the highest pods before you lower it.
 replicas: 3
 
-# The heap takes 70 % of the limit. The JVM needs about 200 MB more, and network buffers take the rest.
+# The heap takes all of the limit except 450 MiB and 5 %, which the JVM and network buffers need, and at least 70 %.
 # With RocksDB, set 3Gi. Kubernetes reserves the whole limit, unless you add a request for memory.
 resources:
   requests:

@@ -184,7 +184,7 @@ spec:
               exec:
                 # Gives Kubernetes time to stop sending clients here before the node refuses connections.
                 command: ["sleep", "5"]
-          # The heap takes 70 % of the limit. With RocksDB, set 3Gi.
+          # The heap takes most of the limit. With RocksDB, set 3Gi.
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:

@@ -72,7 +72,10 @@ public final class MemoryAccount implements Extension {
     MemoryAccount account = of(system);
     account.rules =
         new MemoryRules(
-            account.rules.heap(), settings.limits().memory(), settings.node().clientMemory());
+            account.rules.heap(),
+            settings.limits().memory(),
+            settings.node().clientMemory(),
+            ProcessMemory.here().replyBytes());
     account.commandLimit = settings.limits().commandMemory();
     return account;
   }

@@ -15,8 +15,9 @@ import java.util.function.ToLongFunction;
  *
  * @param data {@code memdi.limits.memory}
  * @param clientMemory {@code memdi.node.client-memory}, or {@link #NO_CAP}
+ * @param replies the cap for replies that follows from the memory outside the heap
  */
-public record MemoryRules(long heap, long data, long clientMemory) {
+public record MemoryRules(long heap, long data, long clientMemory, long replies) {
   public static final long NO_CAP = Long.MAX_VALUE;
 
   /** The heap that a node needs without any data. */
@@ -32,6 +33,11 @@ public record MemoryRules(long heap, long data, long clientMemory) {
   private static final long MIN_COMMAND = 8 << 20;
 
   private static final Use[] USES = Use.values();
+
+  /** The rules of a process with ample memory outside the heap. */
+  public MemoryRules(long heap, long data, long clientMemory) {
+    this(heap, data, clientMemory, NO_CAP);
+  }
 
   /** The heap that the data and all children may use together. */
   public long total() {
@@ -78,7 +84,8 @@ public record MemoryRules(long heap, long data, long clientMemory) {
 
   private long cap(Use use) {
     return switch (use) {
-      case REPLIES, STATE -> clientMemory;
+      case REPLIES -> clientMemory == NO_CAP ? replies : clientMemory;
+      case STATE -> clientMemory;
       case SEARCHES, ANONYMOUS -> clientMemory / 4;
       default -> NO_CAP;
     };
@@ -110,7 +117,7 @@ public record MemoryRules(long heap, long data, long clientMemory) {
   public MemoryRules beside(long dataBytes, long loan) {
     return loan == 0 || dataBytes + loan <= data
         ? this
-        : new MemoryRules(heap, dataBytes + loan, clientMemory);
+        : new MemoryRules(heap, dataBytes + loan, clientMemory, replies);
   }
 
   /** What remains of the limit for commands while a node has borrowed that much of its reserve. */

@@ -26,11 +26,14 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.rocksdb.util.Environment;
 import org.yaml.snakeyaml.Yaml;
 
@@ -42,9 +45,31 @@ class ContainerTest {
   private static final String HEALTH = "conf/container-health";
 
   @Test
-  void imageGivesTheHeapMostOfTheMemoryAndTakesTheSameCollectorEverywhere() throws Exception {
+  void imageTakesTheSameCollectorEverywhere() throws Exception {
     assertThat(flags("-XX:ActiveProcessorCount=1"))
-        .contains("MaxRAMPercentage = 70.000000", "MaxTenuringThreshold = 0", "UseG1GC = true");
+        .contains("MaxTenuringThreshold = 0", "UseG1GC = true");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "max, '', 70",
+    "9223372036854771712, '', 70", // no limit, in the first version of cgroups
+    "1073741824, '', 70",
+    "2147483648, '', 72",
+    "4294967296, '', 84",
+    "4294967296, -Dmemdi.engine.memory=1GiB, 70",
+    "17179869184, '', 92",
+    "42949672960, '', 77",
+    "68719476736, '', 94"
+  })
+  void heapLeavesOfALimitWhatTheProcessNeeds(
+      String limit, String options, int percent, @TempDir Path tools) throws Exception {
+    Path cat = tools.resolve("cat");
+    Files.writeString(
+        cat, "#!/bin/sh\n[ $1 = /proc/meminfo ] && echo 'MemTotal:  99000000 kB' || echo " + limit);
+    assertThat(cat.toFile().setExecutable(true)).isTrue();
+
+    assertThat(flags(options, tools)).contains("MaxRAMPercentage = " + percent + ".000000");
   }
 
   @Test
@@ -258,15 +283,18 @@ class ContainerTest {
     return new ObjectMapper().valueToTree(content);
   }
 
-  /** What the JVM makes of its options; it finds no memdi beside them, and ends. */
-  private static List<String> flags(String options) throws Exception {
-    ProcessBuilder start = new ProcessBuilder(START, "--version").redirectErrorStream(true);
+  /**
+   * What the JVM makes of its options; it finds no memdi beside them, and ends.
+   *
+   * @param tools folders whose programs replace those of the machine
+   */
+  private static List<String> flags(String options, Path... tools) throws Exception {
+    ProcessBuilder start = new ProcessBuilder(START, "node").redirectErrorStream(true);
     Map<String, String> environment = start.environment();
     environment.put("JDK_JAVA_OPTIONS", options + " -XX:+PrintFlagsFinal");
-    environment.merge(
-        "PATH",
-        Path.of(System.getProperty("java.home"), "bin").toString(),
-        (others, own) -> own + File.pathSeparator + others);
+    Stream.concat(Stream.of(Path.of(System.getProperty("java.home"), "bin")), Stream.of(tools))
+        .forEach(
+            it -> environment.merge("PATH", it + File.pathSeparator, (rest, own) -> own + rest));
     Process java = start.start();
     String said = new String(java.getInputStream().readAllBytes(), UTF_8);
     java.waitFor();

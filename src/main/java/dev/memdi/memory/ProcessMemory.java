@@ -1,4 +1,4 @@
-package dev.memdi.node.parts;
+package dev.memdi.memory;
 
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
@@ -17,6 +17,11 @@ public record ProcessMemory(long total, long heap) {
 
   /** The links between nodes, and what Netty's pools hold unused. */
   private static final long BESIDE_CLIENTS = 192L << 20;
+
+  /** What a busy JVM has beside its heap, without the collector's tables and clients' buffers. */
+  private static final long OF_BUSY_JVM = 300L << 20;
+
+  private static final long MIN_REPLIES = 64L << 20;
 
   public static ProcessMemory here() {
     return new ProcessMemory(
@@ -43,6 +48,14 @@ public record ProcessMemory(long total, long heap) {
    */
   long directBytes() {
     return Math.min(heap, Math.max(total - heap - OF_JVM, heap / 4 + BESIDE_CLIENTS));
+  }
+
+  /**
+   * The cap for unsent replies. With many slow clients nearly all of them are in the network's
+   * buffers, and messages may take them to 150 %. The collector's tables take a 32nd of the heap.
+   */
+  long replyBytes() {
+    return Math.max(MIN_REPLIES, (total - heap - heap / 32 - OF_BUSY_JVM) / 2);
   }
 
   /** Warns if an engine leaves the network's buffers less than an eighth of the heap's size. */

@@ -1,4 +1,4 @@
-package dev.memdi.node.parts;
+package dev.memdi.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +14,18 @@ class ProcessMemoryTest {
     assertThat(mib(16384, 11468).directBytes() >> 20).isEqualTo(4716);
     assertThat(mib(2048, 1434).directBytes() >> 20).as("enough for the clients").isEqualTo(550);
     assertThat(mib(16384, 256).directBytes() >> 20).isEqualTo(256);
+  }
+
+  @Test
+  void repliesAndMessagesFitBesideAHeapThatFillsItsContainer() {
+    ProcessMemory container = mib(4096, 3441);
+    var rules =
+        new MemoryRules(container.heap(), 1704L << 20, MemoryRules.NO_CAP, container.replyBytes());
+
+    assertThat(rules.limit(Use.REPLIES, 0, _ -> 0) >> 20).isEqualTo(123);
+    assertThat(rules.beside(1704L << 20, 1 << 20).replies()).isEqualTo(rules.replies());
+    assertThat(mib(16384, 4096).replyBytes()).as("on a machine").isGreaterThan(4096L << 20);
+    assertThat(mib(1024, 716).replyBytes() >> 20).as("at least").isEqualTo(64);
   }
 
   @Test
