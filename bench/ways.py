@@ -117,9 +117,11 @@ def comparisons():
 def measure(clients, chosen, args):
     clients.send(PLAIN, INDEX, 1)
     sides = list(dict.fromkeys(side for _, _, *both in chosen for side in both))
+    for side in sides:  # a case that fails does so at once
+        clients.turn(*side, 0)
     for number, side in enumerate(sides):
         print("\rwarming up: %d of %d" % (number + 1, len(sides)), end="", flush=True)
-        for _ in range(4):
+        for _ in range(3):
             clients.turn(*side, args.warm / 3)
     rounds = []
     for number in range(args.rounds):

@@ -1,6 +1,8 @@
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.protobuf.ByteString;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.memdi.KeyValues;
 import dev.memdi.Memdi;
 import dev.memdi.MemdiClient;
@@ -182,7 +184,8 @@ class Ways {
 
   /** The node's settings are system properties. */
   static KeyValues embedded() {
-    Memdi memdi = Memdi.get(ActorSystem.create(Behaviors.empty(), "application"));
+    Config config = Memdi.configure(ConfigFactory.load());
+    Memdi memdi = Memdi.get(ActorSystem.create(Behaviors.empty(), "application", config));
     memdi.whenReady().toCompletableFuture().join();
     return memdi.keyValues();
   }
