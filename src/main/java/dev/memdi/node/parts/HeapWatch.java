@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import javax.management.ListenerNotFoundException;
 import javax.management.Notification;
@@ -26,8 +25,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 /** Reports the JVM's heap to the {@link HeapGuard}, and to the receiver of large messages. */
 public final class HeapWatch implements NotificationListener {
   private static final Duration MIN_REST = Duration.ofMillis(500);
-  private static final Duration MAX_REST = Duration.ofSeconds(30);
-  private static final int MIXED_COLLECTIONS = 12;
 
   /** A collection takes CPU time, so the rest after it is this many times as long. */
   private static final int REST_FACTOR = 4;
@@ -39,20 +36,21 @@ public final class HeapWatch implements NotificationListener {
           .filter(pool -> pool.getType() == MemoryType.HEAP)
           .toList();
   private final AtomicBoolean collecting = new AtomicBoolean();
-  private final AtomicLong collections = new AtomicLong(MIXED_COLLECTIONS); // since its own last
+  private final CollectorsChance chance;
   private volatile long restsUntil;
 
   private HeapWatch(HeapGuard guard, Clock clock) {
     this.guard = guard;
     this.clock = clock;
     this.restsUntil = clock.nanos();
+    this.chance = new CollectorsChance(restsUntil);
   }
 
   /** Watches until the actor system has stopped. */
   public static void start(ActorSystem<?> system, HeapGuard guard, Clock clock) {
     HeapWatch watch = new HeapWatch(guard, clock);
     boolean concurrent = collectsConcurrently();
-    guard.start(clock::nanos, concurrent ? watch::collectUnlessRecent : () -> {});
+    guard.start(clock::nanos, concurrent ? watch::collectUnlessEarly : () -> {});
     if (concurrent) { // else garbage would delay each large message
       Transfers.of(system).receiveIf(watch::hasMemoryForCopies);
     }
@@ -90,11 +88,12 @@ public final class HeapWatch implements NotificationListener {
         (complete ? pools.stream() : outsideEden())
             .mapToLong(it -> used(after, it.getName()))
             .sum();
-    collections.incrementAndGet();
     long max = Runtime.getRuntime().maxMemory();
     if (used == 0) {
       return; // the pauses of ZGC and Shenandoah report nothing
-    } else if (complete) {
+    }
+    chance.collected(used > HeapGuard.NEARLY_FULL * max, clock.nanos());
+    if (complete) {
       guard.collected(used, max, true);
     } else {
       guard.bounded(used, max);
@@ -124,12 +123,8 @@ public final class HeapWatch implements NotificationListener {
     return fits;
   }
 
-  /**
-   * G1 frees scattered garbage in the collections after a concurrent GC cycle. A new one cancels
-   * these.
-   */
-  private void collectUnlessRecent() {
-    if (collections.get() >= MIXED_COLLECTIONS || clock.nanos() - restsUntil > MAX_REST.toNanos()) {
+  private void collectUnlessEarly() {
+    if (chance.isOver(clock.nanos())) {
       collectSoon();
     }
   }
@@ -144,7 +139,7 @@ public final class HeapWatch implements NotificationListener {
     long begun = clock.nanos();
     System.gc();
     long ended = clock.nanos();
-    collections.set(0);
+    chance.renew(ended);
     guard.collected(usedNow(), Runtime.getRuntime().maxMemory(), false);
     restsUntil = ended + Math.max(MIN_REST.toNanos(), REST_FACTOR * (ended - begun));
     collecting.set(false);
