@@ -26,6 +26,10 @@ def key():
     return f"k{random.randrange(10**6)}"
 
 
+def twenty(group):
+    return [command for _ in range(20) for command in group()]
+
+
 REQUESTS = {
     "GET": lambda: [["get", key()]],
     "MGET of ten": lambda: [["mget", *(key() for _ in range(10))]],
@@ -36,6 +40,11 @@ REQUESTS = {
     "DEL of three": lambda: [["del", key(), key(), key()]],
     "pipeline of 3 writes": lambda: [["incr", "n" + key()] for _ in range(3)],
     "pipeline of 50 writes": lambda: [["hset", "h" + key(), "a", 1] for _ in range(50)],
+    "20 transactions": lambda: twenty(lambda: [["multi"], ["incr", "n" + key()], ["expire", key(), 60], ["exec"]]),
+    "20 of SET, PUBLISH": lambda: twenty(lambda: [["set", key(), "v"], ["publish", "news", 1]]),
+    "20 of script, PUBLISH": lambda: twenty(lambda: [["eval", LIMITER, 1, "l" + key()], ["publish", "news", 1]]),
+    "20 of SELECT, SET": lambda: twenty(lambda: [["select", 0], ["set", key(), "v"]]),
+    "20 of SET, WAIT 1": lambda: twenty(lambda: [["set", key(), "v"], ["wait", 1, 0]]),
     "pipeline of 1,000 writes": lambda: [["set", key(), "v", "ex", 60] for _ in range(1000)],
 }
 
@@ -95,8 +104,12 @@ def round_trips(host, request, clients, repeats):
 
 def measure():
     host, found = primary(), {}
+    subscriber = Redis(next(other for other in HOSTS if other != host))
+    subscriber([["subscribe", "news"]])
+    subscriber.socket.settimeout(None)
+    threading.Thread(target=lambda: all(iter(lambda: subscriber.socket.recv(1 << 16), b"")), daemon=True).start()
     for name, request in REQUESTS.items():
-        is_long = "1,000" in name
+        is_long = "1,000" in name or name.startswith("20 ")
         # The JVM compiles a method after hundreds of calls. Before that, CPU time hides the round trips.
         round_trips(host, request, *((4, 15) if is_long else (30, 100)))
         found[name] = [round_trips(host, request, 1, 15)]

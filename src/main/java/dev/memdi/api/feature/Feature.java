@@ -40,6 +40,8 @@ public enum Feature {
   KEY_USES(12),
   /** A leader leaves out of its log what it refuses for lack of room. */
   OMITTED_WRITES(12),
+  /** A coordinator runs a {@code PUBLISH} that stands between the scripts of a pipeline. */
+  RELAYED_MESSAGES(12),
   /** Nodes tell each other their health, and a sick primary is replaced. */
   NODE_HEALTH(12);
 

@@ -151,7 +151,8 @@ public enum ScriptCommand {
 
   /**
    * The name, if it is a scan, or a command on all keys or on the use of a key. No shard can run
-   * these in a transaction, so they go to a coordinator as scripts do.
+   * these in a transaction, so they go to a coordinator as scripts do. So does a message between
+   * scripts.
    */
   public static Optional<String> plainOf(Step.Script script) {
     DataCommand command =
@@ -159,11 +160,18 @@ public enum ScriptCommand {
             ? null
             : DataCommands.find(script.words());
     if (command == null || command.has(DataCommand.Trait.WRITE)) {
-      return command == null ? Optional.empty() : flushOf(script);
+      return command == null ? messageOf(script) : flushOf(script);
     }
     return command.action() instanceof ScanCommands.Paged
             || command.action() instanceof DataCommand.AsksLeader
         ? Optional.of(command.name())
+        : Optional.empty();
+  }
+
+  private static Optional<String> messageOf(Step.Script script) {
+    return script.words().size() == 3 && of(script.words()).isEmpty()
+        ? Optional.of(lower(script.words(), 0))
+            .filter(name -> name.equals("publish") || name.equals("spublish"))
         : Optional.empty();
   }
 

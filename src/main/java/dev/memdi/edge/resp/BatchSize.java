@@ -6,7 +6,7 @@ package dev.memdi.edge.resp;
  */
 final class BatchSize {
   private static final int MIN = 16;
-  private static final int MAX = 1024;
+  static final int MAX = 1024;
   private static final int SMALL = 1 << 20;
   private static final int LARGE = 4 << 20;
 

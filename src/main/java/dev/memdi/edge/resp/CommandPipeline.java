@@ -8,15 +8,17 @@ import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.StepAnswers;
-import dev.memdi.command.scan.ElementScan;
+import dev.memdi.edge.resp.BatchRoles.Role;
 import dev.memdi.edge.resp.PipelineReplies.BatchReply;
+import dev.memdi.edge.resp.PipelineReplies.Effect;
 import dev.memdi.edge.resp.PipelineReplies.UnblockedReply;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.client.PublishPause;
 import dev.memdi.edge.resp.client.Tracker;
+import dev.memdi.edge.resp.command.server.PubSubCommands;
+import dev.memdi.edge.resp.command.server.TransactionCommands;
 import dev.memdi.edge.resp.dispatch.BatchRecord;
-import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.CommandDispatcher;
 import dev.memdi.edge.resp.dispatch.RespBackend;
@@ -41,7 +43,9 @@ import io.netty.channel.ChannelHandlerContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,12 +55,15 @@ import org.jspecify.annotations.Nullable;
  * their replies. Runs on the channel's thread.
  *
  * <pre>
- *   GET a, GET b, PING,   │  SET c, GET d, PING,    │  SELECT 1
+ *   GET a, GET b, PING,   │  SET c, GET d, PING,    │  DBSIZE
  *   answered at once      │  a {@link CommandBatch}: answered │  goes alone
  *                         │  when all of it is done │
  * </pre>
  */
 final class CommandPipeline {
+  /** No command may overtake these, even in a pipeline that has no order otherwise. */
+  private static final Set<String> IN_PLACE = Set.of("multi", "select", "wait", "waitaof");
+
   /** A batch takes no more requests when its immediate replies have this many bytes. */
   private static final int LARGE = 256 << 10;
 
@@ -72,6 +79,7 @@ final class CommandPipeline {
   private final Command set;
   private final long maxBatchBytes;
   private final PipelineOrder order = new PipelineOrder();
+  private Reply counted = Reply.NULL; // the reply to the WAITs of the batch
   private int glancedShard; // of the last direct read
 
   /**
@@ -208,65 +216,63 @@ final class CommandPipeline {
     }
   }
 
-  private boolean runsScript(Command command) {
-    return command.name().equals("exec")
-        ? client.transaction().stream()
-            .flatMap(open -> open.commands().stream())
-            .flatMap(queued -> backend.commands().named(queued.name()).stream())
-            .anyMatch(queued -> queued.isIn(Category.SCRIPTING))
-        : command.isIn(Category.SCRIPTING);
+  /** Only an ordered batch can have commands on both sides of one that is {@link #IN_PLACE}. */
+  private boolean nextNeedsOrder() {
+    return client.router().hasLeaders()
+        && (client.transaction().isPresent() || isNext(IN_PLACE::contains));
   }
 
   private void runBatch() {
     BatchRecord record = replies.beginBatch();
-    boolean ordered = isOrdered();
-    CommandBatch batch = newBatch(ordered);
+    CommandBatch batch = newBatch(isOrdered() || nextNeedsOrder());
     Router.@Nullable Glance[] glances = new Router.Glance[batch.router().shards()];
     ReplyWriter out = replies.newWriter();
     List<Supplier<Reply>> waiting = new ArrayList<>(); // all replies from the first pending one on
-    WriteOrder writes = new WriteOrder(client, batch.router(), backend, ordered);
+    BatchRoles roles = new BatchRoles(client, batch, backend, inbox);
+    Plan.Later wait = null;
     long now = backend.clock().epochMillis();
-    boolean subscribed = client.isSubscribed();
-    long weight = 0;
+    long weight = client.transaction().isPresent() ? client.transaction().get().weight() : 0;
     int taken = 0;
     boolean more = true;
     while (more && !inbox.isEmpty() && taken < replies.batchLimit() && out.length() < LARGE) {
       WireRequest request = inbox.first();
       Optional<Command> found = backend.commands().find(request.words());
-      boolean blocks = found.isPresent() && mayBlock(found.get(), request);
-      boolean batched = found.isEmpty() || (!blocks && joinsBatch(found.get(), request, waiting));
+      Role role = found.isEmpty() ? Role.PLAIN : roles.of(found.get(), request, waiting.isEmpty());
       weight += request.weight();
-      boolean inOrder =
-          found.isEmpty() || writes.admits(found.get(), request.words(), waiting.isEmpty());
-      if (taken > 0 && (!batched || !inOrder || weight > maxBatchBytes || nextIsPaused())) {
+      if (taken > 0 && (role.beginsBatch() || weight > maxBatchBytes || nextIsPaused())) {
         break;
+      }
+      if (role == Role.TRANSACTION && replies.areOnlyQueued(taken) && out.length() > 0) {
+        out.moveTo(context); // without a flush: they go out with the reply of EXEC
       }
       inbox.removeFirst();
       taken++;
-      record.add(found.orElse(null), request);
       client
           .stats()
           .recordCommand(found.isEmpty() ? ClientStats.NO_COMMAND : found.get().name(), now);
-      if (subscribed && found.filter(this::runsScript).isPresent()) {
-        replies.deferMessages();
-      }
-      Plan plan = pops.begin(CommandDispatcher.plan(found, request, client, backend), blocks);
+      Plan plan = plan(found, request, role);
+      record.add(found.orElse(null), request);
       switch (plan) {
-        case Plan.Now(var reply) -> {
-          if (waiting.isEmpty()) {
-            replies.writeReply(reply, out);
-          } else {
-            waiting.add(reply);
-          }
-        }
-        case Plan.Keyed keyed when blocks -> {
+        case Plan.Now(var reply) ->
+            add(role == Role.MESSAGE ? afterWrites(reply, batch) : reply, out, waiting);
+        case Plan.Keyed keyed when role == Role.BLOCKING -> {
           block(keyed, out);
           return;
         }
         case Plan.Keyed keyed ->
             readOrAdd(keyed, found.orElseThrow(), batch, glances, out, waiting);
+        case Plan.Atomic(var steps, var reply) when steps.isEmpty() ->
+            add(afterWrites(reply, batch), out, waiting);
+        case Plan.Atomic(var steps, var reply) -> {
+          int number = batch.addTransaction(steps);
+          waiting.add(new Effect(number, () -> reply.apply(batch.outcomeOfTransaction(number))));
+        }
+        case Plan.Later count when role == Role.WAIT -> {
+          wait = wait == null ? count : wait;
+          waiting.add(afterWrites(() -> counted, batch));
+        }
         case Plan.Later _, Plan.Awaited _ -> {
-          if (batched) {
+          if (!role.beginsBatch()) {
             throw new IllegalStateException("an asynchronous command must run alone: " + found);
           }
           replies.await(1, out);
@@ -275,38 +281,80 @@ final class CommandPipeline {
         }
       }
       more =
-          (batched || hasOpenedTransaction(found.orElseThrow()))
-              && !arrivals.followsWrites(inbox.removed() + 1);
+          !role.endsBatch() && !arrivals.followsWrites(inbox.removed() + 1) && !client.isClosing();
     }
-    submit(batch, out, waiting, taken);
+    submit(batch, out, waiting, taken, wait);
   }
 
-  /** The commands behind it are only queued, so they need no batch of their own. */
-  private boolean hasOpenedTransaction(Command command) {
-    return command.name().equals("multi") && client.transaction().isPresent();
+  private Plan plan(Optional<Command> found, WireRequest request, Role role) {
+    if (client.isSubscribed() && found.isPresent() && BatchRoles.runsScript(found.get(), client)) {
+      replies.deferMessages();
+    }
+    Optional<Command> command =
+        switch (role) {
+          case TRANSACTION ->
+              doing(found, call -> TransactionCommands.exec(call, replies.record()));
+          case RELAYED_MESSAGE -> doing(found, PubSubCommands::relay);
+          default -> found;
+        };
+    Plan plan = CommandDispatcher.plan(command, request, client, backend);
+    if (role == Role.STATE && plan instanceof Plan.Now(var change)) {
+      return Plan.now(Errors.replyOrError(change));
+    }
+    return pops.begin(plan, role == Role.BLOCKING);
+  }
+
+  private static Optional<Command> doing(Optional<Command> found, Command.Action action) {
+    return found.map(row -> row.with(row.needs(), action));
+  }
+
+  /** Makes the reply at once, unless earlier ones wait. */
+  private void add(Supplier<Reply> reply, ReplyWriter out, List<Supplier<Reply>> waiting) {
+    if (waiting.isEmpty()) {
+      replies.writeReply(reply, out);
+    } else {
+      waiting.add(reply);
+    }
+  }
+
+  /** For a command without steps that must not overtake the writes before it. */
+  private static Effect afterWrites(Function<Outcome, Reply> reply, CommandBatch batch) {
+    int last = batch.commands() - 1;
+    return new Effect(last, () -> reply.apply(batch.outcomeBehind(last)));
+  }
+
+  private static Effect afterWrites(Supplier<Reply> reply, CommandBatch batch) {
+    return afterWrites(
+        it -> it instanceof Outcome.Done ? reply.get() : Reply.of(new StepAnswers(it).ok()), batch);
   }
 
   boolean nextEndsTransaction() {
     return client.transaction().isPresent() && inbox.hasRequest() && isNext("exec"::equals);
   }
 
+  /** The {@code WAIT}s of a batch are equal, and share one count, which follows their writes. */
   private void submit(
-      CommandBatch batch, ReplyWriter out, List<Supplier<Reply>> waiting, int count) {
+      CommandBatch batch,
+      ReplyWriter out,
+      List<Supplier<Reply>> waiting,
+      int count,
+      Plan.@Nullable Later wait) {
     if (waiting.isEmpty()) {
       replies.finishBatch(out, waiting, count);
       return;
     }
     replies.await(waiting.size(), out);
     BatchExecution execution = batch.inParts();
-    execution.start(() -> onThread(context, () -> replies.answer(execution, out, waiting, count)));
+    Runnable answer = () -> onThread(context, () -> replies.answer(execution, out, waiting, count));
+    execution.start(wait == null ? answer : () -> onThread(context, () -> count(wait, answer)));
   }
 
-  /** A report that waited for an earlier reply would not count toward {@link #LARGE}. */
-  private static boolean joinsBatch(
-      Command command, WireRequest request, List<Supplier<Reply>> waiting) {
-    return command.mode() == Command.Mode.BATCHED
-        && (waiting.isEmpty() || !command.isReport())
-        && !ElementScan.mayBeLong(command.name(), request.words());
+  private void count(Plan.Later wait, Runnable then) {
+    wait.work()
+        .accept(reply -> {
+          counted = reply;
+          then.run();
+        });
   }
 
   static boolean mayBlock(Command command, WireRequest request) {
@@ -418,7 +466,8 @@ final class CommandPipeline {
                     })
                 .thenAccept(rest -> onThread(context, () -> resume(rest, out)));
       }
-      case Plan.Keyed _ -> throw new IllegalStateException("steps must begin their command");
+      case Plan.Keyed _, Plan.Atomic _ ->
+          throw new IllegalStateException("steps must begin their command");
     }
   }
 

@@ -34,9 +34,21 @@ import org.jspecify.annotations.Nullable;
  * not sent yet, and {@code waiting} has all replies from the first one that needs an outcome.
  */
 final class PipelineReplies {
-  /** The reply to the command with that number in a batch. */
+  /** A reply that needs the outcomes of a batch, up to the command with that number. */
+  interface OfBatch extends Supplier<Reply> {
+    int number();
+  }
+
+  /** A reply that is made even if nobody gets it, since that may publish a message. */
+  record Effect(int number, Supplier<Reply> reply) implements OfBatch {
+    @Override
+    public Reply get() {
+      return reply.get();
+    }
+  }
+
   record BatchReply(BatchRecord record, Plan.Keyed keyed, CommandBatch batch, int number)
-      implements PopReplies.MayPop {
+      implements OfBatch, PopReplies.MayPop {
     @Override
     public @Nullable Popped popped() {
       int at = PopReplies.positionOfPop(keyed);
@@ -203,6 +215,7 @@ final class PipelineReplies {
     if (busy && isOver() && execution.mayStillWrite()) {
       List<Supplier<Reply>> unsent = answered(execution, waiting);
       pops.skip(unsent);
+      runEffects(unsent);
       unsent.clear();
       execution.forgetAnswered(); // the client has gone, but its writes must have no holes
       if (backend.clock().nanos() - sentAt >= client.options().timeout().toNanos()) {
@@ -230,6 +243,11 @@ final class PipelineReplies {
     resumeBatch();
   }
 
+  /** Later writes of the batch have taken effect, so the messages between them must too. */
+  private static void runEffects(List<Supplier<Reply>> unsent) {
+    unsent.stream().filter(Effect.class::isInstance).forEach(Errors::replyOrError);
+  }
+
   /** A closed channel alone does not end the replies, since some commands take effect in them. */
   boolean isOver() {
     return inbox.isClosed() && !context.channel().isActive();
@@ -248,7 +266,7 @@ final class PipelineReplies {
   private static List<Supplier<Reply>> answered(
       BatchExecution execution, List<Supplier<Reply>> waiting) {
     int count = 0;
-    while (!(waiting.get(count) instanceof BatchReply next) || execution.isAnswered(next.number)) {
+    while (!(waiting.get(count) instanceof OfBatch next) || execution.isAnswered(next.number())) {
       count++;
     }
     return waiting.subList(0, count);
@@ -282,10 +300,13 @@ final class PipelineReplies {
       writeReply(waiting.get(i), out);
     }
     earlyBytes += pops.send(out);
+    if (!open) {
+      runEffects(waiting);
+    }
     client.node().endAudits();
     usualCommands = requests;
     record.monitor(_ -> client.database());
-    record.finish(true);
+    record.finish();
     if (!open) {
       pops.fail(waiting);
       return;
@@ -294,10 +315,15 @@ final class PipelineReplies {
     earlyBytes = 0;
     out.moveTo(context);
     sendDeferred();
-    if (client.transaction().isEmpty() || !inbox.hasRequest() || !context.channel().isWritable()) {
+    if (!areOnlyQueued(requests) || !inbox.hasRequest() || !context.channel().isWritable()) {
       flushSoon(); // else the replies go out with that of EXEC, in one system call
     }
     whenDone.run();
+  }
+
+  /** Whether the last requests, up to that number, all belong to the open transaction. */
+  boolean areOnlyQueued(int requests) {
+    return client.transaction().isPresent() && requests <= 1 + client.transaction().get().size();
   }
 
   private void executed() {

@@ -183,13 +183,18 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
   public void abandon() {
     abandoned |=
         IntStream.range(answered, submitted)
-            .allMatch(step -> outcomes[step] == null || CommandBatch.isRead(steps.get(step)));
+            .allMatch(step -> outcomes[step] == null || isRead(step));
   }
 
   /** Whether a write has no outcome yet. Valid only while the batch is paused. */
   public boolean mayStillWrite() {
     return IntStream.range(answered, steps.size())
-        .anyMatch(step -> outcomes[step] == null && !CommandBatch.isRead(steps.get(step)));
+        .anyMatch(step -> outcomes[step] == null && !isRead(step));
+  }
+
+  /** A transaction is a write even if it only reads. */
+  boolean isRead(int step) {
+    return CommandBatch.isRead(steps.get(step)) && !batch.isInTransaction(step);
   }
 
   /** The size of the outcomes that wait behind a deferred command, at a pause. */
@@ -309,7 +314,8 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
     boolean coordinated = group.shard == PipelineRounds.COORDINATOR;
     CommandBatch.Options options = batch.options();
     List<Step> own = group.steps();
-    Operation operation = batch.operation(own, group.shard, group.reads);
+    boolean hasTransaction = batch.hasTransaction(answered, end);
+    Operation operation = batch.operation(own, group.shard, group.reads, hasTransaction);
     Consistency read =
         coordinated
             ? Consistency.LINEARIZABLE
@@ -320,7 +326,7 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
             .inShard(group.shard < 0 ? Submission.ANY_SHARD : group.shard)
             .with(divisible ? Pacing.SPLIT : Pacing.WAIT)
             .abandonedIf(options.givesUp());
-    boolean blind = coordinated && batch.areBlind(own);
+    boolean blind = coordinated && !hasTransaction && batch.areBlind(own);
     batch.router().submit(blind ? submission.with(new ControlRequest.BlindSets()) : submission);
   }
 
@@ -334,9 +340,15 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
     if (Freeze.isPaused(outcome)) {
       abandoned = true;
     }
+    if (Freeze.isPaused(outcome) || (outcome instanceof Outcome.Unknown && !group.reads)) {
+      batch.cutAt(group.numbers[0]);
+    }
     if (outcome instanceof Outcome.Done(Result.Many(var results), Assurance assurance)) {
       for (int i = 0; i < results.size(); i++) {
-        outcomes[group.numbers[i]] = CommandBatch.outcomeOf(results.get(i), assurance);
+        outcomes[group.numbers[i]] =
+            batch.isInTransaction(group.numbers[i])
+                ? new Outcome.Done(results.get(i), assurance)
+                : CommandBatch.outcomeOf(results.get(i), assurance);
       }
     } else if (Allowance.excess(outcome) != null
         || (mayBeOfNeighbours(outcome) && group.reachesBeyond(group.numbers[0]))) {

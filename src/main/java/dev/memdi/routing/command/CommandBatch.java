@@ -2,7 +2,9 @@ package dev.memdi.routing.command;
 
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
+import dev.memdi.api.Bytes;
 import dev.memdi.api.CommandCall;
+import dev.memdi.api.Condition;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -65,6 +67,8 @@ public final class CommandBatch {
     }
   }
 
+  private static final Outcome NOTHING_DONE =
+      new Outcome.Done(new Result.Many(List.of()), new Assurance.Linearizable());
   private static final int[] NO_COMMANDS = {};
   private static final Outcome[] NO_OUTCOMES = {};
 
@@ -77,6 +81,8 @@ public final class CommandBatch {
   private int commands;
   private int readSteps; // steps that only read
   private @Nullable BitSet coordinated; // by step; most batches have none
+  private @Nullable BitSet inTransaction; // likewise
+  private volatile int cut = Integer.MAX_VALUE; // a step that was dropped, or may still take effect
   private Outcome[] outcomes = NO_OUTCOMES; // by step; the execution fills it
 
   public CommandBatch(Router router, Options options) {
@@ -125,6 +131,26 @@ public final class CommandBatch {
     }
     coordinated.set(steps.size(), steps.size() + ofCommand.size());
     return add(ofCommand);
+  }
+
+  /** Like {@link #add}, for a transaction without watched keys. It needs order and leaders. */
+  public int addTransaction(List<Step> all) {
+    if (inTransaction == null) {
+      inTransaction = new BitSet();
+    }
+    inTransaction.set(steps.size(), steps.size() + all.size());
+    return ExecRouting.isNeededFor(all, router) ? addForCoordinator(all) : add(all);
+  }
+
+  /** The steps of a transaction without watched keys, as one write. */
+  public static Operation.Steps transaction(List<Step> steps) {
+    List<Key> keys = List.of();
+    for (int i = 0; keys.isEmpty() && i < steps.size(); i++) {
+      keys = steps.get(i).keys();
+    }
+    Key any = keys.isEmpty() ? new Key(Bytes.EMPTY) : keys.getFirst(); // scripts may have no key
+    // a check, even one that always holds, makes the steps atomic
+    return new Operation.Steps(List.of(new Operation.Check(any, Condition.ALWAYS)), steps);
   }
 
   /**
@@ -177,6 +203,25 @@ public final class CommandBatch {
     return new StepAnswers(outcomes, begins[command], endOf(command));
   }
 
+  /** The outcome of a transaction as a whole. Its steps are all done, or all have its failure. */
+  public Outcome outcomeOfTransaction(int command) {
+    if (!(outcomes[begins[command]] instanceof Outcome.Done first)) {
+      return outcomes[begins[command]];
+    }
+    Result[] results = new Result[endOf(command) - begins[command]];
+    Arrays.setAll(results, i -> ((Outcome.Done) outcomes[begins[command] + i]).result());
+    return new Outcome.Done(new Result.Many(List.of(results)), first.assurance());
+  }
+
+  /** The outcome of no steps behind that command: a refusal, if they might overtake a write. */
+  public Outcome outcomeBehind(int command) {
+    return command >= 0 && endOf(command) > cut ? PipelineRounds.AFTER_UNKNOWN : NOTHING_DONE;
+  }
+
+  synchronized void cutAt(int step) {
+    cut = Math.min(cut, step);
+  }
+
   /**
    * Submits the batch. {@code whenDone} runs once, on the thread that delivers the last outcome.
    */
@@ -197,7 +242,7 @@ public final class CommandBatch {
   }
 
   private boolean hasOrderToKeep() {
-    return isOrdered() && commands > 1;
+    return isOrdered() && (commands > 1 || inTransaction != null);
   }
 
   int shards() {
@@ -208,7 +253,7 @@ public final class CommandBatch {
     return steps;
   }
 
-  int commands() {
+  public int commands() {
     return commands;
   }
 
@@ -218,6 +263,16 @@ public final class CommandBatch {
 
   boolean isForCoordinator(int step) {
     return coordinated != null && coordinated.get(step);
+  }
+
+  boolean isInTransaction(int step) {
+    return inTransaction != null && inTransaction.get(step);
+  }
+
+  /** Whether one of these steps belongs to a transaction. */
+  boolean hasTransaction(int from, int to) {
+    int next = inTransaction == null ? -1 : inTransaction.nextSetBit(from);
+    return next >= 0 && next < to;
   }
 
   int beginOf(int command) {
@@ -273,8 +328,16 @@ public final class CommandBatch {
     };
   }
 
-  /** The one operation for steps that go to a shard or to {@link PipelineRounds#COORDINATOR}. */
-  Operation operation(List<Step> all, int shard, boolean reads) {
+  /**
+   * The one operation for steps that go to a shard or to {@link PipelineRounds#COORDINATOR}. With a
+   * transaction among them, all are one: a limit then refuses all, and they are retried in parts.
+   */
+  Operation operation(List<Step> all, int shard, boolean reads, boolean hasTransaction) {
+    if (hasTransaction) {
+      return shard == PipelineRounds.COORDINATOR
+          ? options.exec(transaction(all))
+          : transaction(all);
+    }
     return shard == PipelineRounds.COORDINATOR
         ? atomic(all, reads)
         : reads ? read(all) : write(all);

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Adjacent commands of one shard are a round, and so are adjacent reads of any shards.
  *   <li>If that takes many rounds with writes, a coordinator executes all of them as one.
  *   <li>If such a mixed round is refused, the rest goes shard by shard, and reads apart from
- *       writes. So each command gets its own outcome.
+ *       writes. So each command gets its own outcome. A transaction counts as one command, and then
+ *       goes alone.
  * </ul>
  */
 final class PipelineRounds {
@@ -40,7 +41,7 @@ final class PipelineRounds {
   /** Up to this many write rounds are cheaper than a coordinator, which also takes three. */
   private static final int MAX_WRITE_ROUNDS = 3;
 
-  private static final Outcome AFTER_UNKNOWN =
+  static final Outcome AFTER_UNKNOWN =
       new Outcome.Refused(
           new Refusal.Unavailable(
               "not executed, since an earlier write of the pipeline may still take effect"));
@@ -58,6 +59,7 @@ final class PipelineRounds {
   private int[] places = {}; // by command
   private boolean[] reads = {};
   private final BitSet alone = new BitSet(0);
+  private final BitSet transactions = new BitSet(0);
   private int count;
   private boolean apart; // a mixed round was refused, or a shard did not answer
   private boolean unknown; // a write may still take effect
@@ -72,13 +74,13 @@ final class PipelineRounds {
   }
 
   /** Adds the next command. */
-  void add(List<Step> steps, boolean coordinated) {
+  void add(List<Step> steps, boolean coordinated, boolean isTransaction) {
     if (count == places.length) {
       places = Arrays.copyOf(places, 16 + 2 * count);
       reads = Arrays.copyOf(reads, places.length);
     }
     int place = coordinated ? COORDINATOR : router.shardOf(CommandBatch.firstKey(steps.getFirst()));
-    boolean onlyReads = !coordinated || CommandBatch.arePlainReads(steps);
+    boolean onlyReads = !isTransaction && (!coordinated || CommandBatch.arePlainReads(steps));
     for (int i = 0; i < steps.size(); i++) {
       onlyReads &= CommandBatch.isRead(steps.get(i));
       if (steps.get(i) instanceof Step.Call call && concernsUseOfKey(call.call().words())) {
@@ -88,6 +90,7 @@ final class PipelineRounds {
         place = EACH_SHARD;
       }
     }
+    transactions.set(count, isTransaction);
     places[count] = place;
     reads[count++] = onlyReads;
   }
@@ -137,9 +140,9 @@ final class PipelineRounds {
   private Round inTurn(int first, int limit) {
     int place = places[first];
     int end = first + 1;
-    boolean alike = true; // all read, or all write
+    boolean alike = true; // all read, or all write outside of transactions
     while (end < limit && places[end] == place && mayShare(first, end)) {
-      alike &= reads[end++] == reads[first];
+      alike &= areAlike(first, end++);
     }
     int endOfReads = first;
     while (endOfReads < limit && reads[endOfReads] && !apart) {
@@ -156,7 +159,11 @@ final class PipelineRounds {
   }
 
   private boolean mayShare(int first, int other) {
-    return apart ? places[first] >= 0 && reads[other] == reads[first] : places[first] != EACH_SHARD;
+    return apart ? places[first] >= 0 && areAlike(first, other) : places[first] != EACH_SHARD;
+  }
+
+  private boolean areAlike(int one, int other) {
+    return reads[one] == reads[other] && !transactions.get(one) && !transactions.get(other);
   }
 
   private boolean acceptsStaleReads() {

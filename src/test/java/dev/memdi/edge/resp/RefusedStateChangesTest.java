@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Memdi;
 import dev.memdi.access.FixedAccess;
+import dev.memdi.api.Consistency;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Outcome;
@@ -20,6 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -68,6 +70,12 @@ class RefusedStateChangesTest {
       if (!refuses(submission.whenDone())) {
         super.submit(submission);
       }
+    }
+
+    /** A node that lacks a leader reads nothing directly. */
+    @Override
+    public @Nullable Glance glance(int shard, Consistency consistency) {
+      return untilRefusal.get() > 0 ? null : super.glance(shard, consistency);
     }
 
     private boolean refuses(Consumer<Outcome> whenDone) {

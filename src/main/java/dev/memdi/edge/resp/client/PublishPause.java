@@ -71,7 +71,7 @@ public final class PublishPause {
         : command.equals("exec") && open.commands().stream().anyMatch(it -> publishes(it.name()));
   }
 
-  private static boolean publishes(String command) {
+  public static boolean publishes(String command) {
     return command.equals("publish") || command.equals("spublish");
   }
 

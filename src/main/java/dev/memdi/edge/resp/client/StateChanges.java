@@ -181,6 +181,10 @@ public final class StateChanges {
                       .exceptionally(StateChanges::rethrowing)
                       .thenApply(rest ->
                           () -> follow(command, arguments, attempt(command, arguments, rest))));
+          case Plan.Atomic _ -> { // it changes no state, so its outcome does not matter
+            forgetTransaction();
+            yield plan;
+          }
           case Plan.Later _, Plan.Keyed _ -> plan; // only a valid CLIENT TRACKING ON
         };
   }

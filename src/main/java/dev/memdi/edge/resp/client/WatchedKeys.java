@@ -17,6 +17,7 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.routing.Router;
 import dev.memdi.routing.command.CommandBatch;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -52,6 +54,11 @@ public final class WatchedKeys {
     return revisions.size();
   }
 
+  /** Whether there was no {@code WATCH}, not even a refused one. */
+  public boolean isUnused() {
+    return revisions.isEmpty() && !hasFailed;
+  }
+
   /**
    * Plans {@code WATCH}. A key that is watched already keeps its first revision.
    *
@@ -64,21 +71,33 @@ public final class WatchedKeys {
     }
     boolean isLeaderless = client.router().keyspace().isLeaderless();
     CommandBatch batch = new CommandBatch(client.router(), client.options());
+    List<Step> peeks = keys.stream().<Step>map(Step.Peek::new).toList();
+    int shard = batch.router().shardOf(keys.getFirst());
+    Router.Glance glance =
+        isLeaderless || !batch.areOneRead(peeks)
+            ? null
+            : batch.router().glance(shard, batch.options().consistencyOf(shard));
+    StepAnswers direct = glance == null ? null : batch.readDirectly(peeks, glance);
+    if (direct != null) {
+      return note(keys, at -> direct.part(at, at + 1), client);
+    }
     for (Key key : keys) {
       List<Step> steps = isLeaderless ? withElements(key) : List.of(new Step.Peek(key));
       var _ = batch.add(steps);
     }
     return Plan.<CommandBatch>after(
         whenDone -> batch.submit(() -> whenDone.accept(batch)),
-        _ -> {
-          Map<Key, Revision> found = new LinkedHashMap<>();
-          for (int i = 0; i < keys.size(); i++) {
-            found.put(keys.get(i), revision(batch.answers(i)));
-          }
-          found.keySet().removeAll(revisions.keySet());
-          generation = absent.isEmpty() ? client.router().keyspace().first() : generation;
-          return noteAbsent(absentByShard(found, client).iterator(), found, client);
-        });
+        _ -> note(keys, batch::answers, client));
+  }
+
+  private Plan note(List<Key> keys, IntFunction<StepAnswers> answers, Client client) {
+    Map<Key, Revision> found = new LinkedHashMap<>();
+    for (int i = 0; i < keys.size(); i++) {
+      found.put(keys.get(i), revision(answers.apply(i)));
+    }
+    found.keySet().removeAll(revisions.keySet());
+    generation = absent.isEmpty() ? client.router().keyspace().first() : generation;
+    return noteAbsent(absentByShard(found, client).iterator(), found, client);
   }
 
   /** Makes the next {@code EXEC} return nil, since a refused {@code WATCH} protects no key. */
@@ -114,7 +133,7 @@ public final class WatchedKeys {
   }
 
   private static Iterable<List<Key>> absentByShard(Map<Key, Revision> found, Client client) {
-    if (!client.router().hasLeaders()) {
+    if (!client.router().hasLeaders() || !found.containsValue(Revision.NONE)) {
       return List.of();
     }
     return found.keySet().stream()

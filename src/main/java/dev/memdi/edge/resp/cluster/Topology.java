@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,6 +133,20 @@ public final class Topology {
         .filter(ClusterView.Node::reachable)
         .skip(1)
         .count();
+  }
+
+  /**
+   * The followers that a majority has in each shard, if the replicas are as the catalog assigns
+   * them. It is only a hint.
+   */
+  public long followersInMajority(Keyspace keyspace) {
+    List<ClusterView.Node> nodes = leaders.view().holders().nodes();
+    return IntStream.range(keyspace.first(), keyspace.end())
+        .mapToLong(
+            shard -> nodes.stream().filter(it -> leaders.isAssigned(shard, it.id().name())).count())
+        .map(assigned -> (assigned == 0 ? nodes.size() : assigned) / 2)
+        .min()
+        .orElse(0);
   }
 
   /** Asks all nodes for their replicas, and returns the new count. */

@@ -69,7 +69,7 @@ public final class AuditedCommand {
           });
       case Plan.Awaited(var work) ->
           new Plan.Awaited(() -> work.get().thenApply(rest -> () -> resume(rest, begin.get())));
-      case Plan.Keyed _ -> plan;
+      case Plan.Keyed _, Plan.Atomic _ -> plan;
     };
   }
 

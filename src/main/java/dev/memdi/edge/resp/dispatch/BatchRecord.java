@@ -48,6 +48,7 @@ public final class BatchRecord {
   private WireRequest[] requests;
   private @Nullable PlainSets sets; // in place of the requests
   private int count;
+  private int queued; // of these, the commands of transactions, which were requests before
   private @Nullable Command first;
   private @Nullable Command @Nullable [] commands; // null while all are the first
   private int replied;
@@ -77,6 +78,24 @@ public final class BatchRecord {
       set(count, command);
     }
     requests[count++] = request;
+  }
+
+  /** Adds the commands of a transaction, and returns the position of the first. */
+  int addQueued(List<Call> calls) {
+    calls.forEach(call -> add(call.command(), new WireRequest(call.words())));
+    queued += calls.size();
+    return count - calls.size();
+  }
+
+  void repliedToQueued(int from, List<Reply> replies) {
+    replied = from; // a closed connection makes no other replies
+    replies.forEach(reply -> replied(reply, 0));
+  }
+
+  void discardQueued(int from, int number) {
+    for (replied = from; replied < from + number; replied++) {
+      set(replied, null);
+    }
   }
 
   /** Adds the only requests of this batch. */
@@ -219,15 +238,11 @@ public final class BatchRecord {
     return one != null && one.name().equals(name);
   }
 
-  /**
-   * Adds the batch to the statistics.
-   *
-   * @param areRequests false for commands that were queued, and counted as requests then
-   */
-  public void finish(boolean areRequests) {
+  /** Adds the batch to the statistics. */
+  public void finish() {
     long nanos =
         isOnly("wait") || isOnly("waitaof") ? 0 : untilWait < 0 ? tally.elapsedNanos() : untilWait;
-    tally.close(areRequests && !isOfJavaClient() ? count : 0, nanos);
+    tally.close(isOfJavaClient() ? 0 : count - queued, nanos);
     if ((backend.slow().isSlow(nanos) || backend.slow().isSpike(nanos)) && !isOfJavaClient()) {
       noteSlow(nanos);
     }
@@ -285,6 +300,8 @@ public final class BatchRecord {
     long weight = sets == null ? requests[at].weight() : sets.end(at) - sets.nameAt(at);
     long bytes = weight + (at == longestReply ? longestBytes : 0);
     Command command = command(at);
-    return command != null ? bytes + (command.has(Command.Flag.FAST) ? 0 : 1L << 40) : -1;
+    return command == null || command.has(Command.Flag.SKIP_SLOWLOG)
+        ? -1
+        : bytes + (command.has(Command.Flag.FAST) ? 0 : 1L << 40);
   }
 }

@@ -1,9 +1,7 @@
 package dev.memdi.edge.resp.dispatch;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.Condition;
 import dev.memdi.api.Consistency;
-import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.OwnRefusals;
@@ -22,7 +20,6 @@ import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
-import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.ExecRouting;
 import dev.memdi.routing.Pacing;
@@ -35,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One {@code EXEC}. The steps of all commands are one atomic write. Commands without steps run in
@@ -67,28 +65,53 @@ public final class TransactionRun {
   private final RespBackend backend;
   private final List<Plan> plans = new ArrayList<>(); // by command; each becomes its reply
   private final BatchRecord record;
+  private final boolean isAlone; // else the record is that of its batch
+  private final int recordedAt;
   private final long begunAt;
   private long reported; // bytes in the replies to reports
   private boolean lacksMemory; // for further reports
   private long listed; // bytes in the replies to reads of all keys
 
-  private TransactionRun(List<Call> calls, Client client, RespBackend backend) {
+  private TransactionRun(
+      List<Call> calls, Client client, RespBackend backend, @Nullable BatchRecord ofBatch) {
     this.calls = calls;
     this.watched = client.watched();
     this.client = client;
     this.backend = backend;
     this.begunAt = backend.clock().nanos();
-    this.record = new BatchRecord(backend, client, calls.size());
+    this.isAlone = ofBatch == null;
+    this.record = ofBatch == null ? new BatchRecord(backend, client, calls.size()) : ofBatch;
     int reports = 0;
     for (Call call : calls) {
       plans.add(
           call.command().isReport() && ++reports > MAX_PLANNED_REPORTS ? UNPLANNED : plan(call));
     }
+    this.recordedAt = record.addQueued(calls);
   }
 
-  /** Plans {@code EXEC}, which executes the commands if no watched key has changed. */
-  public static Plan exec(Transaction transaction, Client client, RespBackend backend) {
-    List<Call> calls = new ArrayList<>();
+  /** Whether the client's open transaction needs only its steps, and no keys are watched. */
+  public static boolean joinsBatch(Client client, RespBackend backend) {
+    Transaction open = client.transaction().orElse(null);
+    if (open == null || open.isAborted() || !client.watched().isUnused()) {
+      return false;
+    }
+    for (Transaction.Queued queued : open.commands()) {
+      Command command = backend.commands().find(queued.words()).orElseThrow();
+      if (command.mode() != Command.Mode.BATCHED || command.isReport()) {
+        return false;
+      }
+    }
+    return client.router().hasLeaders();
+  }
+
+  /**
+   * Plans {@code EXEC}, which executes the commands if no watched key has changed.
+   *
+   * @param ofBatch the record of the batch that it {@linkplain #joinsBatch joins}, if any
+   */
+  public static Plan exec(
+      Transaction transaction, Client client, RespBackend backend, @Nullable BatchRecord ofBatch) {
+    List<Call> calls = new ArrayList<>(transaction.size());
     int database = client.database();
     for (Transaction.Queued queued : transaction.commands()) {
       Command command = backend.commands().find(queued.words()).orElseThrow();
@@ -111,7 +134,15 @@ public final class TransactionRun {
       List<Bytes> keys = calls.stream().flatMap(call -> call.keys().stream()).toList();
       backend.redirection().check(keys, client, false);
     }
-    return new TransactionRun(calls, client, backend).readFirst(0);
+    TransactionRun run = new TransactionRun(calls, client, backend, ofBatch);
+    return run.isAlone ? run.readFirst(0) : new Plan.Atomic(run.steps(), run::replyInBatch);
+  }
+
+  private Reply replyInBatch(Outcome outcome) {
+    if (!(outcome instanceof Outcome.Done)) {
+      record.discardQueued(recordedAt, calls.size());
+    }
+    return ((Plan.Now) written(outcome)).reply().get();
   }
 
   /** {@code SELECT} runs only after the write, but the keys behind it are in its database. */
@@ -250,30 +281,27 @@ public final class TransactionRun {
         : Optional.empty();
   }
 
-  private Plan write() {
-    List<Step> steps = new ArrayList<>();
+  private List<Step> steps() {
+    List<Step> steps = new ArrayList<>(plans.size());
     for (Plan plan : plans) {
       if (plan instanceof Plan.Keyed keyed) {
         steps.addAll(keyed.steps());
       }
     }
+    return steps;
+  }
+
+  private Plan write() {
+    List<Step> steps = steps();
     List<Operation.Check> checks = watched.checks();
-    if (checks.isEmpty()) {
-      if (steps.isEmpty()) {
-        return finish(new ArrayList<>());
-      }
-      // a check, even one that always holds, makes the steps atomic
-      List<Key> keys = List.of();
-      for (int i = 0; keys.isEmpty() && i < steps.size(); i++) {
-        keys = steps.get(i).keys();
-      }
-      Key any = keys.isEmpty() ? new Key(Bytes.EMPTY) : keys.getFirst(); // scripts may have no key
-      checks = List.of(new Operation.Check(any, Condition.ALWAYS));
+    if (checks.isEmpty() && steps.isEmpty()) {
+      return finish(new ArrayList<>());
     }
     if (listed > ClientMemory.SMALL) { // the write may wait for a pause
       client.searches(backend.memory().account()).endTurn();
     }
-    Operation.Steps all = new Operation.Steps(checks, steps);
+    Operation.Steps all =
+        checks.isEmpty() ? CommandBatch.transaction(steps) : new Operation.Steps(checks, steps);
     boolean coordinated =
         client.router().hasLeaders() && ExecRouting.isNeededFor(all, client.router());
     Operation operation = coordinated ? client.options().exec(all) : all;
@@ -344,16 +372,15 @@ public final class TransactionRun {
         case Plan.Later later -> {
           return await(i, later, () -> finish(replies));
         }
-        case Plan.Keyed _, Plan.Awaited _ -> // AUTH, if users were added since it was queued
+        default -> // AUTH, if users were added since it was queued
             replies.add(Reply.error("ERR Command not allowed inside a transaction"));
       }
     }
-    for (int i = 0; i < calls.size(); i++) {
-      record.add(calls.get(i).command(), new WireRequest(calls.get(i).words()));
-      record.replied(replies.get(i), 0);
+    record.repliedToQueued(recordedAt, replies);
+    if (isAlone) {
+      record.monitor(at -> calls.get(at).database());
+      record.finish();
     }
-    record.monitor(at -> calls.get(at).database());
-    record.finish(false);
     return Plan.now(Reply.array(replies));
   }
 }

@@ -1,5 +1,6 @@
 package dev.memdi.edge.resp.plan;
 
+import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
 import dev.memdi.command.StepAnswers;
@@ -33,6 +34,9 @@ public sealed interface Plan {
       return Errors.replyOrError(() -> Reply.of(reply.apply(answers)));
     }
   }
+
+  /** The steps of a transaction, perhaps none. The reply is created in the order of commands. */
+  record Atomic(List<Step> steps, Function<Outcome, Reply> reply) implements Plan {}
 
   /** Other asynchronous work, which replies once, on any thread. */
   record Later(Consumer<Consumer<Reply>> work) implements Plan {}

@@ -17,6 +17,7 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -401,6 +402,11 @@ public final class RequestQueue {
   /** The next request; ask {@link #hasRequest} first. */
   public WireRequest first() {
     return queue.element();
+  }
+
+  /** Tests up to {@code limit} parsed requests, from the {@link #first} on. */
+  public boolean anyMatch(int limit, Predicate<WireRequest> test) {
+    return queue.stream().limit(limit).anyMatch(test);
   }
 
   public void removeFirst() {

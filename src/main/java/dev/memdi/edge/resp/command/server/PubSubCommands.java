@@ -6,6 +6,7 @@ import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.scan.Glob;
@@ -66,13 +67,25 @@ public final class PubSubCommands {
   }
 
   private static Plan publish(Call call, boolean sharded) {
-    Bytes channel = call.argument(1);
+    checkPublish(call); // before a transaction queues it
     GuardedNode node = call.client().node();
-    node.checkPublish(channel); // before a transaction queues it
+    return shared(
+        call, () -> Reply.integer(node.publish(sharded, call.argument(1), call.argument(2))));
+  }
+
+  /** Lets a coordinator publish the message, in order with those of the scripts that it runs. */
+  public static Plan relay(Call call) {
+    checkPublish(call);
+    return Plan.one(
+        new Step.Script(call.words(), List.of(), call.database(), call.epochMillis(), call.seed()),
+        answers -> answers.replied(0));
+  }
+
+  private static void checkPublish(Call call) {
+    call.client().node().checkPublish(call.argument(1));
     if (call.backend().memory().account().hasLentMemoryForPublishing(call.argument(2).length())) {
       throw new CommandException(MemoryAccount.LENT);
     }
-    return shared(call, () -> Reply.integer(node.publish(sharded, channel, call.argument(2))));
   }
 
   /** The client gets the reply when the other nodes have handled what the command sends them. */

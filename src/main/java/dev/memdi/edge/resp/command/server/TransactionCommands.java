@@ -8,6 +8,7 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.KeySpec;
 import dev.memdi.edge.resp.client.Transaction;
 import dev.memdi.edge.resp.command.CommandRow;
+import dev.memdi.edge.resp.dispatch.BatchRecord;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.Command.Flag;
@@ -15,6 +16,7 @@ import dev.memdi.edge.resp.dispatch.TransactionRun;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Commands for transactions, such as {@code MULTI} and {@code WATCH}. */
 public final class TransactionCommands {
@@ -24,7 +26,7 @@ public final class TransactionCommands {
   public static List<CommandRow> rows() {
     return List.of(
         fast("multi", 1, TransactionCommands::multi).neverQueued(),
-        server("exec", 1, TransactionCommands::exec)
+        server("exec", 1, call -> exec(call, null))
             .noScript()
             .flags(Flag.SKIP_SLOWLOG)
             .neverQueued(),
@@ -61,10 +63,11 @@ public final class TransactionCommands {
         .orElseThrow(() -> new CommandException("ERR " + name + " without MULTI"));
   }
 
-  private static Plan exec(Call call) {
+  /** See {@link TransactionRun#exec}. */
+  public static Plan exec(Call call, @Nullable BatchRecord ofBatch) {
     Transaction transaction = inTransaction(call, "EXEC");
     try {
-      return TransactionRun.exec(transaction, call.client(), call.backend());
+      return TransactionRun.exec(transaction, call.client(), call.backend(), ofBatch);
     } finally { // only now, so that WAIT is planned as a part of the transaction
       call.client().endTransaction();
       call.client().unwatch();

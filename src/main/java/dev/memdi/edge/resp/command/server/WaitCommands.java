@@ -34,6 +34,22 @@ public final class WaitCommands {
         plain("waitaof", 4, WaitCommands::disks).also(Category.BLOCKING).alone());
   }
 
+  /**
+   * Whether the call asks for no more replicas than a write waits for anyway. Later commands then
+   * need not wait for its count: each write is committed before the next one, or with it.
+   */
+  public static boolean asksForMajority(Call call) {
+    long followers =
+        call.client().ack() == Ack.LEADER
+            ? 0
+            : call.backend().shared().topology().followersInMajority(call.router().keyspace());
+    try {
+      return call.size() > 2 && call.integer(call.size() - 2) <= followers;
+    } catch (CommandException refusedLater) {
+      return false;
+    }
+  }
+
   private static Plan replicas(Call call) {
     long wanted = call.integer(1);
     return waiting(call, 2, /* onDisk= */ false, held -> held >= wanted, Reply::integer);
