@@ -8,6 +8,7 @@ import dev.memdi.edge.resp.client.PushQueue;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.protocol.WireRequest;
+import dev.memdi.pubsub.Channels.Origin;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -55,7 +56,8 @@ public final class Monitors {
         viewers.add(client);
       }
     });
-    queue.add(viewers, bytes, client -> out -> write(lines, start, bytes, client, out));
+    queue.add(
+        Origin.THIS_NODE, viewers, bytes, client -> out -> write(lines, start, bytes, client, out));
   }
 
   private void write(List<Line> lines, String start, long bytes, Client viewer, ReplyWriter out) {

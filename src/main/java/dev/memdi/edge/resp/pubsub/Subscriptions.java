@@ -12,11 +12,8 @@ import dev.memdi.memory.MemoryAccount;
 import dev.memdi.pubsub.Channels;
 import dev.memdi.pubsub.Channels.Origin;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,18 +34,8 @@ public final class Subscriptions implements Channels.Listener {
   private final ConcurrentMap<Bytes, Set<Client>> channels = new ConcurrentHashMap<>();
   private final ConcurrentMap<Bytes, Set<Client>> patterns = new ConcurrentSkipListMap<>();
   private final ConcurrentMap<Bytes, Set<Client>> shardChannels = new ConcurrentHashMap<>();
-  private final Map<Origin, PushQueue> queues = new EnumMap<>(Origin.class);
+  private final PushQueue queue = new PushQueue();
   private volatile Optional<Channels> cluster = Optional.empty();
-
-  public Subscriptions() {
-    for (Origin origin : Origin.values()) {
-      queues.put(origin, new PushQueue());
-    }
-  }
-
-  private PushQueue queueOf(Origin origin) {
-    return Objects.requireNonNull(queues.get(origin));
-  }
 
   /** Gets the messages of all nodes from now on, and reports its subscribers to them. */
   public void join(Channels channels) {
@@ -166,9 +153,9 @@ public final class Subscriptions implements Channels.Listener {
    * @param intro the elements before the message, such as the channel's name
    */
   private record Match(List<Client> clients, ChannelKind kind, Bytes name, List<Bytes> intro) {
-    void tell(Bytes message, PushQueue queue) {
+    void tell(Bytes message, PushQueue queue, Origin origin) {
       long bytes = MemoryAccount.sizeOf(message.length()) + intro.getLast().length();
-      queue.add(clients, bytes, pushOf(kind, name, intro, message));
+      queue.add(origin, clients, bytes, pushOf(kind, name, intro, message));
     }
 
     /** Writes nothing for a client that has unsubscribed in the meantime. */
@@ -197,7 +184,7 @@ public final class Subscriptions implements Channels.Listener {
 
     @Override
     public void tell(Bytes message, Origin origin) {
-      all.forEach(match -> match.tell(message, of.queueOf(origin)));
+      all.forEach(match -> match.tell(message, of.queue, origin));
     }
   }
 
@@ -222,7 +209,7 @@ public final class Subscriptions implements Channels.Listener {
 
   @Override
   public boolean isCongested(Origin origin, int times) {
-    return queueOf(origin).isCongested(times);
+    return queue.isCongested(origin, times);
   }
 
   @Override
