@@ -35,12 +35,36 @@ public final class Sorting {
 
   /** Sorts by numbers that are not NaN. -0 is equal to 0. */
   public static void byNumber(int[] order, IntToDoubleFunction numbers) {
+    sort(order, keys(order, numbers), 0, order.length);
+  }
+
+  /** Like {@link #byNumber}. It reads only the strings of items with equal numbers. */
+  public static void byNumberAndBytes(int[] order, IntToDoubleFunction numbers, List<Bytes> strings) {
+    long[] keys = keys(order, numbers);
+    sort(order, keys, 0, order.length);
+    for (int first = 0, end; first < order.length; first = end) {
+      end = endOfEqual(keys, first, order.length);
+      if (end - first > 1) {
+        byBytes(order, strings, keys, first, end, 0);
+      }
+    }
+  }
+
+  private static int endOfEqual(long[] keys, int first, int to) {
+    int end = first + 1;
+    while (end < to && keys[end] == keys[first]) {
+      end++;
+    }
+    return end;
+  }
+
+  private static long[] keys(int[] order, IntToDoubleFunction numbers) {
     long[] keys = new long[order.length];
     for (int i = 0; i < order.length; i++) {
       long bits = Double.doubleToRawLongBits(numbers.applyAsDouble(order[i]) + 0.0);
       keys[i] = bits < 0 ? ~bits : bits | Long.MIN_VALUE;
     }
-    sort(order, keys, 0, order.length);
+    return keys;
   }
 
   public static void byBytes(int[] order, List<Bytes> strings) {
@@ -62,10 +86,7 @@ public final class Sorting {
     }
     sort(order, keys, from, to);
     for (int first = from; first < to; ) {
-      int end = first + 1;
-      while (end < to && keys[end] == keys[first]) {
-        end++;
-      }
+      int end = endOfEqual(keys, first, to);
       if (end - first > 1 && (byte) keys[first] > CHUNK) {
         byBytes(order, strings, keys, first, end, depth + CHUNK);
       }

@@ -1,7 +1,6 @@
 package dev.memdi.rdb;
 
 import dev.memdi.api.Bytes;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.LongConsumer;
@@ -80,6 +79,13 @@ final class RdbInput {
     return bytes;
   }
 
+  void copyTo(byte[] array, int at, int count) throws IOException {
+    take(count);
+    if (in.readNBytes(array, at, count) < count) {
+      throw endsEarly();
+    }
+  }
+
   void checkElement(long bytes) throws BadData {
     if (bytes > longest) {
       throw new BadData(
@@ -146,7 +152,7 @@ final class RdbInput {
     int first = next();
     if (first >= INTEGER_8 && first < COMPRESSED) {
       byte[] digits = digits(signed(1 << (first - INTEGER_8))).array();
-      return new RdbInput(new ByteArrayInputStream(digits), digits.length);
+      return new RdbInput(new ArrayInput(digits, digits.length), digits.length);
     }
     if (first != COMPRESSED) {
       return slice(number(first));

@@ -2,7 +2,6 @@ package dev.memdi.rdb;
 
 import dev.memdi.api.Bytes;
 import java.io.BufferedInputStream;
-import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -97,6 +96,15 @@ final class RdbOutput implements Closeable {
     put(string.array());
   }
 
+  /** Copies the next string from the {@link #contents} of another output. */
+  void string(RdbInput from) throws IOException {
+    int length = (int) from.length();
+    number(length);
+    makeSpace(length);
+    from.copyTo(buffer, buffered, length);
+    buffered += length;
+  }
+
   /** Leaves space for a number that is not known yet. Returns its position for {@link #fillIn}. */
   long reserveNumber() throws IOException {
     put(Codes.LENGTH_64);
@@ -120,7 +128,7 @@ final class RdbOutput implements Closeable {
   /** Starts with the {@link #size} bytes that were written. It needs no closing. */
   InputStream contents() throws IOException {
     if (file == null || flushed == 0) {
-      return new ByteArrayInputStream(buffer, 0, buffered);
+      return new ArrayInput(buffer, buffered);
     }
     flush();
     return new BufferedInputStream(Channels.newInputStream(file.position(0)));

@@ -1,7 +1,7 @@
 package dev.memdi.rdb;
 
+import java.util.function.LongSupplier;
 import dev.memdi.api.Bytes;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -41,6 +41,7 @@ public final class RdbReader {
       };
 
   private final Crc64 checksum = new Crc64();
+  private final LongSupplier position;
   private final RdbInput in;
   private final RdbListener listener;
   private final ValueReader values;
@@ -53,6 +54,16 @@ public final class RdbReader {
 
   private RdbReader(InputStream source, RdbListener listener) {
     this.in = new RdbInput(new CheckedInputStream(source, checksum), Long.MAX_VALUE);
+    this.position = checksum::count;
+    this.listener = listener;
+    this.values = new ValueReader(in, listener);
+  }
+
+  /** The checksum of a payload is checked before. */
+  private RdbReader(Bytes payload, RdbListener listener) {
+    ArrayInput body = body(payload);
+    this.in = new RdbInput(body, Long.MAX_VALUE);
+    this.position = body::position;
     this.listener = listener;
     this.values = new ValueReader(in, listener);
   }
@@ -99,7 +110,7 @@ public final class RdbReader {
       throw new RdbException(
           "the payload has a wrong version or checksum", "key '%s'".formatted(key));
     }
-    RdbReader reader = new RdbReader(body(payload), listener);
+    RdbReader reader = new RdbReader(payload, listener);
     reader.database = database;
     reader.expiresAt = expiresAt;
     reader.dump(payload, key);
@@ -114,7 +125,7 @@ public final class RdbReader {
   public static void readIntactDump(
       Bytes payload, Bytes key, @Nullable LongConsumer decompressed, RdbListener listener)
       throws IOException {
-    RdbReader reader = new RdbReader(body(payload), listener);
+    RdbReader reader = new RdbReader(payload, listener);
     if (decompressed == null) {
       reader.in.limitSizes();
     } else {
@@ -152,8 +163,8 @@ public final class RdbReader {
     return libraries;
   }
 
-  private static InputStream body(Bytes payload) {
-    return new ByteArrayInputStream(payload.array(), 0, payload.length() - FOOTER_BYTES);
+  private static ArrayInput body(Bytes payload) {
+    return new ArrayInput(payload.array(), payload.length() - FOOTER_BYTES);
   }
 
   private static ByteBuffer footer(Bytes payload) {
@@ -299,7 +310,7 @@ public final class RdbReader {
   }
 
   private RdbException located(String reason) {
-    String offset = "offset " + checksum.count();
+    String offset = "offset " + position.getAsLong();
     return new RdbException(
         reason,
         key == null

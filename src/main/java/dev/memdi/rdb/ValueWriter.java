@@ -171,8 +171,8 @@ public final class ValueWriter {
       if (encoding == Codes.HASH_TTLS) {
         out.number(expiresAt == RdbKey.NEVER ? 0 : expiresAt - earliestExpiry + 1);
       }
-      out.string(fields.string());
-      out.string(fields.string());
+      out.string(fields);
+      out.string(fields);
       if (encoding == Codes.VALKEY_HASH_TTLS) {
         out.littleEndian(expiresAt, 8);
       }

@@ -26,6 +26,9 @@ class SortingTest {
 
     Sorting.byBytes(order, strings);
     Sorting.byNumber(order, at -> numbers[at]);
+    int[] atOnce = Sorting.indexes(count);
+    Sorting.byNumberAndBytes(atOnce, at -> numbers[at], strings);
+    assertThat(atOnce).isEqualTo(order);
 
     Comparator<Integer> byNumber = Comparator.comparingDouble(at -> numbers[at] + 0.0);
     assertThat(Arrays.stream(order).boxed().toList())

@@ -197,8 +197,7 @@ public final class SortCommand implements DataCommand.ReadsByPattern {
         texts.add(weight == null ? Bytes.EMPTY : weight);
       }
     }
-    Sorting.byBytes(order, texts == null ? elements : texts);
-    Sorting.byNumber(order, at -> numbers[at]);
+    Sorting.byNumberAndBytes(order, at -> numbers[at], texts == null ? elements : texts);
     return order;
   }
 
@@ -227,7 +226,7 @@ public final class SortCommand implements DataCommand.ReadsByPattern {
     }
     byte[] bytes = weight.array();
     int start = 0;
-    while (start < bytes.length && " \t\n\u000B\f\r".indexOf(bytes[start]) >= 0) {
+    while (start < bytes.length && (bytes[start] == ' ' || (bytes[start] >= '\t' && bytes[start] <= '\r'))) {
       start++;
     }
     double number = Doubles.parse(start == 0 ? weight : weight.from(start));

@@ -34,7 +34,7 @@ final class ScoreAlgebra {
       ScoreAlgebra algebra = new ScoreAlgebra(in, keys, this, Output.MEMBERS);
       ScoredList found = algebra.members();
       keys.spend(found.size());
-      return Scored.reply(found.in(found.byScore(found.byName())), algebra.withScores);
+      return Scored.reply(found.in(found.byScore(Sorting.indexes(found.size()))), algebra.withScores);
     }
 
     ReplyValue store(Arguments in, Keys keys) {
