@@ -7,6 +7,7 @@ import dev.memdi.api.ElementEdit;
 import dev.memdi.api.ElementSlice;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,11 @@ public interface CollectionView {
     long size();
 
     @Nullable Bytes get(Bytes name);
+
+    /** Like {@link #get} for many names, fastest in ascending order. No element may change. */
+    default Function<ElementSlice, @Nullable Bytes> lookup() {
+      return slice -> get(slice.name());
+    }
 
     /** The number of elements before that name. */
     long rank(Bytes name);

@@ -2,18 +2,25 @@ package dev.memdi.command;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Element;
+import dev.memdi.api.ElementSlice;
 import dev.memdi.api.PackedList;
+import dev.memdi.api.PackedReplies;
 import dev.memdi.command.CollectionView.Part;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntToLongFunction;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The union and the difference of sets or sorted sets. Both merge the sources, which are in the
- * order of their names. What they read counts as work in old logs, so it must not change.
+ * The union, intersection and difference of sets or sorted sets. All merge the sources, which are
+ * in the order of their names. What they read counts as work in old logs, so it must not change.
  */
 public final class PartAlgebra {
   private PartAlgebra() {}
@@ -57,6 +64,28 @@ public final class PartAlgebra {
   }
 
   /**
+   * Visits the elements of the first source that all others have, with their values in these, until
+   * the visitor returns false. It reads only the first source as a whole.
+   */
+  public static void intersection(List<Part> sources, BiPredicate<ElementSlice, Bytes[]> visitor) {
+    List<Function<ElementSlice, @Nullable Bytes>> others = new ArrayList<>();
+    sources.subList(1, sources.size()).forEach(other -> others.add(other.lookup()));
+    Bytes[] values = new Bytes[others.size()];
+    Predicate<ElementSlice> compare =
+        each -> {
+          for (int i = 0; i < values.length; i++) {
+            Bytes value = others.get(i).apply(each);
+            if (value == null) {
+              return true;
+            }
+            values[i] = value;
+          }
+          return visitor.test(each, values);
+        };
+    sources.getFirst().walk(null, null, false, compare);
+  }
+
+  /**
    * Visits the elements that only the first source has. For each further source, it reads that one
    * or looks up the remaining elements, whichever are fewer.
    */
@@ -77,8 +106,11 @@ public final class PartAlgebra {
           }
         }
       } else {
+        Function<ElementSlice, @Nullable Bytes> other = sources.get(i).lookup();
+        ElementSlice slice = new ElementSlice();
         for (int at = left.nextSetBit(0); at >= 0; at = left.nextSetBit(at + 1)) {
-          if (sources.get(i).get(first.get(at).name()) != null) {
+          Bytes name = first.get(at).name();
+          if (other.apply(slice.setName(name.array(), 0, name.length())) != null) {
             left.clear(at);
             count[0]--;
           }
@@ -102,8 +134,12 @@ public final class PartAlgebra {
   }
 
   private static List<Element> read(Part part) {
-    List<Element> all = new PackedList<>();
-    part.scan(null, null, false, all::add);
-    return all;
+    PackedReplies all = new PackedReplies();
+    Predicate<ElementSlice> copy =
+        it ->
+            all.addBulk(it.nameArray(), it.nameFrom(), it.nameTo())
+                && all.addBulk(it.valueArray(), it.valueFrom(), it.valueTo());
+    part.walk(null, null, false, copy);
+    return PackedList.elements(all, true);
   }
 }

@@ -39,7 +39,8 @@ public final class Sorting {
   }
 
   /** Like {@link #byNumber}. It reads only the strings of items with equal numbers. */
-  public static void byNumberAndBytes(int[] order, IntToDoubleFunction numbers, List<Bytes> strings) {
+  public static void byNumberAndBytes(
+      int[] order, IntToDoubleFunction numbers, List<Bytes> strings) {
     long[] keys = keys(order, numbers);
     sort(order, keys, 0, order.length);
     for (int first = 0, end; first < order.length; first = end) {

@@ -4,7 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.util.Arrays;
 
 /** The start of an array, for one thread. A lock would cost more than the read of an element. */
-@SuppressWarnings("UnsynchronizedOverridesSynchronized")
+@SuppressWarnings({"UnsynchronizedOverridesSynchronized", "InputStreamSlowMultibyteRead"})
 final class ArrayInput extends ByteArrayInputStream {
   ArrayInput(byte[] array, int length) {
     super(array, 0, length);

@@ -1,6 +1,5 @@
 package dev.memdi.rdb;
 
-import java.util.function.LongSupplier;
 import dev.memdi.api.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import java.util.zip.CheckedInputStream;
 import org.jspecify.annotations.Nullable;

@@ -22,6 +22,7 @@ import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -169,6 +170,17 @@ final class CommandCollection implements CollectionView {
     @Override
     public @Nullable Bytes get(Bytes name) {
       return valueOf(hasNumber ? live.get(cell(name)) : null);
+    }
+
+    @Override
+    public Function<ElementSlice, @Nullable Bytes> lookup() {
+      Function<ElementSlice, @Nullable Bytes> values =
+          hasNumber ? live.lookup(number, part) : _ -> null;
+      return name -> {
+        Bytes value = values.apply(name);
+        keys.spendOn(value == null ? 0 : value.length());
+        return value;
+      };
     }
 
     @Override

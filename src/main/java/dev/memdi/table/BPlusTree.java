@@ -1,6 +1,8 @@
 package dev.memdi.table;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.ElementSlice;
+import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -109,6 +111,11 @@ public final class BPlusTree implements RankedCells {
     @Override
     public void scanBackward(byte[] from, byte @Nullable [] to, Visitor visitor) {
       root.scanBackward(to, notBefore(from, visitor));
+    }
+
+    @Override
+    public Function<ElementSlice, @Nullable Bytes> lookup(long number, int part) {
+      return new ElementLookup(root, number, part);
     }
 
     @Override
@@ -438,6 +445,11 @@ public final class BPlusTree implements RankedCells {
   @Override
   public void scanBackward(byte[] from, byte @Nullable [] to, Visitor visitor) {
     root.scanBackward(to, notBefore(from, visitor));
+  }
+
+  @Override
+  public Function<ElementSlice, @Nullable Bytes> lookup(long number, int part) {
+    return new ElementLookup(root, number, part);
   }
 
   @Override

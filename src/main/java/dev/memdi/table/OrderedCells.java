@@ -1,9 +1,11 @@
 package dev.memdi.table;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.ElementSlice;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,17 @@ public interface OrderedCells {
     } else {
       scan(from, to, each);
     }
+  }
+
+  /**
+   * Finds the values of names in a part of {@link Elements}, fastest in ascending order. It is
+   * valid until the next change.
+   */
+  default Function<ElementSlice, @Nullable Bytes> lookup(long number, int part) {
+    return slice -> {
+      StoredValue stored = get(Elements.key(number, part, slice.name()));
+      return stored == null ? null : stored.value();
+    };
   }
 
   /** The first or the last entry with the prefix; null if there is none. */

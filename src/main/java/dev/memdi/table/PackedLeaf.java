@@ -11,6 +11,7 @@ import static dev.memdi.table.PackedHeader.suffix;
 import static dev.memdi.table.PackedHeader.value;
 import static dev.memdi.table.PackedHeader.width;
 
+import dev.memdi.api.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -39,6 +40,9 @@ final class PackedLeaf extends TreeNode {
   private static final int SPARE = 96;
 
   private static final byte[] NOTHING = {};
+
+  /** No result of a search has this value. */
+  static final long BEYOND = Long.MAX_VALUE;
 
   private byte[] data = NOTHING;
   private int used;
@@ -122,7 +126,7 @@ final class PackedLeaf extends TreeNode {
    * The result is negative if the entry has that key. Else the high half has the lengths that the
    * key shares with the entries of the group before and after it.
    */
-  private long search(byte[] key) {
+  long search(byte[] key) {
     int group = 0;
     int high = groups.length - 1;
     // After a push, the next key is probably at the same end.
@@ -134,9 +138,41 @@ final class PackedLeaf extends TreeNode {
         high = middle - 1;
       }
     }
-    int at = groups[group];
-    int matched = 0;
-    for (int end = endOfGroup(group); index(at) < end; ) {
+    return search(key, groups[group], endOfGroup(group), 0);
+  }
+
+  /**
+   * Continues a search within its group, for a higher key that shares {@code common} bytes with the
+   * earlier one. The result tells no lengths, and is {@link #BEYOND} if the group ends too early.
+   */
+  long searchOn(long earlier, byte[] key, int common) {
+    int at = earlier < 0 ? next((int) earlier, header((int) earlier)) : (int) earlier;
+    if (index(at) == size) {
+      return BEYOND;
+    }
+    int end = endOfGroup(groupOf(index(at)));
+    long found = search(key, at, end, Math.min(common, shared(header(at))));
+    return index((int) found) == end ? BEYOND : found;
+  }
+
+  /** A copy of the value that a search has found; null if there is none. */
+  @Nullable Bytes valueOf(long found) {
+    if (found >= 0) {
+      return null;
+    }
+    int header = header((int) found);
+    if (has(header, IN_CELL)) {
+      return StoredValue.at(large((int) found)).value();
+    }
+    int end = offset((int) found) + length(header);
+    return value(header) == 0 ? Bytes.EMPTY : Bytes.copyOf(data, end - value(header), end);
+  }
+
+  /** Searches from a position on. The key has {@code known} bytes of what that entry shares. */
+  private long search(byte[] key, int position, int end, int known) {
+    int at = position;
+    int matched = known;
+    while (index(at) < end) {
       int header = header(at);
       if (shared(header) < matched) {
         return between(at, matched, shared(header));

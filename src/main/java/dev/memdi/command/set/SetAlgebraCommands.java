@@ -3,11 +3,12 @@ package dev.memdi.command.set;
 import static dev.memdi.command.KeySpec.Access.READ;
 import static dev.memdi.command.KeySpec.Access.WRITE;
 
+import java.util.Objects;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
-import dev.memdi.api.Element;
 import dev.memdi.api.PackedList;
+import dev.memdi.api.PackedReplies;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CollectionView;
@@ -20,7 +21,7 @@ import dev.memdi.command.PartAlgebra;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Commands on several sets, such as {@code SINTER} and {@code SMOVE}. */
 public final class SetAlgebraCommands {
@@ -32,7 +33,7 @@ public final class SetAlgebraCommands {
   }
 
   public static List<DataCommand> rows() {
-    Algebra inter = sets -> intersection(sets, 0);
+    Algebra inter = SetAlgebraCommands::intersection;
     Algebra union = SetAlgebraCommands::union;
     Algebra diff = SetAlgebraCommands::difference;
     return List.of(
@@ -55,9 +56,7 @@ public final class SetAlgebraCommands {
 
   private static DataCommand returning(String name, Algebra algebra, String summary) {
     DataCommand.Action action =
-        (in, keys) ->
-            ReplyValue.set(
-                PackedList.of(algebra.of(sets(in, keys, 1, in.size())), ReplyValue::bulk));
+        (in, keys) -> ReplyValue.set(PackedList.bulks(algebra.of(sets(in, keys, 1, in.size()))));
     return DataCommand.read(name, -2, action, summary).keys(KeySpec.range(1, -1, 1, READ));
   }
 
@@ -89,7 +88,10 @@ public final class SetAlgebraCommands {
       }
       limit = in.integer(at + 1, 0, Long.MAX_VALUE, "ERR LIMIT can't be negative");
     }
-    return ReplyValue.integer(intersection(sets(in, keys, 2, end), limit).size());
+    long most = limit; // 0 is none
+    long[] found = {0};
+    PartAlgebra.intersection(bySize(sets(in, keys, 2, end)), (_, _) -> ++found[0] != most);
+    return ReplyValue.integer(found[0]);
   }
 
   private static ReplyValue move(Arguments in, Keys keys) {
@@ -120,35 +122,31 @@ public final class SetAlgebraCommands {
     return sets;
   }
 
-  /** Reads only the smallest set as a whole. A limit of 0 is none. */
-  private static List<Bytes> intersection(List<Part> sets, long limit) {
+  /** The smallest first. */
+  private static List<Part> bySize(List<Part> sets) {
     record Sized(Part set, long size) {}
-    List<Sized> bySize =
-        sets.stream()
-            .map(set -> new Sized(set, set.size()))
-            .sorted(Comparator.comparingLong(Sized::size))
-            .toList();
-    List<Sized> others = bySize.subList(1, bySize.size());
-    List<Bytes> found = new PackedList<>();
-    Predicate<Element> visitor =
-        member -> {
-          for (Sized other : others) {
-            if (other.set.get(member.name()) == null) {
-              return true;
-            }
-          }
-          return found.add(member.name()) && found.size() != limit;
-        };
-    bySize.getFirst().set.scan(null, null, false, visitor);
-    return found;
+    return sets.stream()
+        .map(set -> new Sized(set, set.size()))
+        .sorted(Comparator.comparingLong(Sized::size))
+        .map(Sized::set)
+        .toList();
+  }
+
+  private static List<Bytes> intersection(List<Part> sets) {
+    PackedReplies found = new PackedReplies();
+    PartAlgebra.intersection(
+        bySize(sets), (it, _) -> found.addBulk(it.nameArray(), it.nameFrom(), it.nameTo()));
+    return PackedList.strings(found);
   }
 
   private static List<Bytes> union(List<Part> sets) {
     List<Bytes> found = new PackedList<>();
+    @Nullable Bytes[] last = new Bytes[1];
     PartAlgebra.merge(
         sets,
         (member, _) -> {
-          if (found.isEmpty() || !found.getLast().equals(member.name())) {
+          if (!Objects.equals(member.name(), last[0])) {
+            last[0] = member.name();
             found.add(member.name());
           }
         });

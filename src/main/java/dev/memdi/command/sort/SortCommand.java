@@ -226,7 +226,8 @@ public final class SortCommand implements DataCommand.ReadsByPattern {
     }
     byte[] bytes = weight.array();
     int start = 0;
-    while (start < bytes.length && (bytes[start] == ' ' || (bytes[start] >= '\t' && bytes[start] <= '\r'))) {
+    while (start < bytes.length
+        && (bytes[start] == ' ' || (bytes[start] >= '\t' && bytes[start] <= '\r'))) {
       start++;
     }
     double number = Doubles.parse(start == 0 ? weight : weight.from(start));

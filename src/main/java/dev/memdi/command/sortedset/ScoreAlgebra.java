@@ -34,7 +34,7 @@ final class ScoreAlgebra {
       ScoreAlgebra algebra = new ScoreAlgebra(in, keys, this, Output.MEMBERS);
       ScoredList found = algebra.members();
       keys.spend(found.size());
-      return Scored.reply(found.in(found.byScore(Sorting.indexes(found.size()))), algebra.withScores);
+      return Scored.reply(found.in(found.byScore(found.byName())), algebra.withScores);
     }
 
     ReplyValue store(Arguments in, Keys keys) {
@@ -162,11 +162,7 @@ final class ScoreAlgebra {
         parts(),
         (each, source) -> {
           double score = orZero(sources.get(source).weighted(each.value()));
-          Scored last = found.isEmpty() ? null : found.getLast();
-          if (last != null && last.member().equals(each.name())) {
-            found.setLastScore(aggregation.of(last.score(), score));
-          } else {
-            found.add(new Scored(each.name(), score));
+          if (found.merge(each.name(), score, aggregation::of)) {
             firstSources.accept(source);
           }
         });
@@ -184,20 +180,12 @@ final class ScoreAlgebra {
 
   private ScoredList intersection() {
     ScoredList found = new ScoredList();
-    Source smallest = sources.getFirst();
-    List<Source> others = sources.subList(1, sources.size());
-    smallest.members.scan(
-        null,
-        null,
-        false,
-        each -> {
-          double score = orZero(smallest.weighted(each.value()));
-          for (Source other : others) {
-            Bytes value = other.members.get(each.name());
-            if (value == null) {
-              return true;
-            }
-            score = aggregation.of(score, other.weighted(value));
+    PartAlgebra.intersection(
+        parts(),
+        (each, values) -> {
+          double score = orZero(sources.getFirst().weighted(each.value()));
+          for (int i = 0; i < values.length; i++) {
+            score = aggregation.of(score, sources.get(i + 1).weighted(values[i]));
           }
           found.add(new Scored(each.name(), score));
           return found.size() != limit;

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.RandomAccess;
 import java.util.function.Consumer;
+import java.util.function.DoubleBinaryOperator;
 
 /** Members with their scores, in a few bytes each. The list only grows. */
 public final class ScoredList extends AbstractList<Scored> implements RandomAccess {
@@ -16,6 +17,8 @@ public final class ScoredList extends AbstractList<Scored> implements RandomAcce
 
   private final List<Bytes> members = new PackedList<>();
   private double[] scores = new double[4];
+  private Bytes last = Bytes.EMPTY;
+  private boolean isByName = true;
 
   /** The list itself, or a copy. */
   static ScoredList of(List<Scored> all) {
@@ -42,7 +45,9 @@ public final class ScoredList extends AbstractList<Scored> implements RandomAcce
     int size = size();
     scores = size < scores.length ? scores : Arrays.copyOf(scores, size + size / 2);
     scores[size] = scored.score();
-    return members.add(scored.member());
+    isByName = isByName && last.compareTo(scored.member()) <= 0;
+    last = scored.member();
+    return members.add(last);
   }
 
   /** The members that a source visits. */
@@ -52,14 +57,21 @@ public final class ScoredList extends AbstractList<Scored> implements RandomAcce
     return all;
   }
 
-  void setLastScore(double score) {
-    scores[size() - 1] = score;
+  /** Adds a member, or combines the scores if it is the last one. Returns whether it is new. */
+  boolean merge(Bytes member, double score, DoubleBinaryOperator combined) {
+    if (isEmpty() || !last.equals(member)) {
+      return add(new Scored(member, score));
+    }
+    scores[size() - 1] = combined.applyAsDouble(scores[size() - 1], score);
+    return false;
   }
 
   /** The indexes in the order of the members. */
   int[] byName() {
     int[] order = Sorting.indexes(size());
-    Sorting.byBytes(order, members);
+    if (!isByName) {
+      Sorting.byBytes(order, members);
+    }
     return order;
   }
 

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -217,6 +218,12 @@ final class MergedElements extends Elements implements OrderedCells {
   public @Nullable StoredValue end(byte[] prefix, boolean last) {
     Origin origin = origin(prefix);
     return merged(origin.cells().end(origin.key(prefix), last), prefix);
+  }
+
+  @Override
+  public Function<ElementSlice, @Nullable Bytes> lookup(long number, int part) {
+    Origin origin = origin(number);
+    return origin.cells().lookup(origin.number, part);
   }
 
   @Override
