@@ -185,7 +185,7 @@ record CollectionExecutor(WriteTransaction transaction, LongUnaryOperator deadli
       page.clear();
       cells.scan(next, OrderedCells.behind(source), it -> page.add(it) && page.size() < PAGE);
       if (shift == 0 || !from.hasFieldDeadlines()) {
-        transaction.elements().fill(() -> page.forEach(target::put));
+        transaction.elements().fill(() -> page.forEach(target::put), _ -> {});
       } else {
         page.forEach(element -> target.putShifted(element, shift));
       }

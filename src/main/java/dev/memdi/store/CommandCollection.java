@@ -129,7 +129,9 @@ final class CommandCollection implements CollectionView {
 
   @Override
   public void fill(Runnable puts) {
-    keys.transaction().elements().fill(puts);
+    // A put counts two units, but one into an open leaf holds the event loop for a quarter of that.
+    LoopBudget budget = keys.transaction().budget();
+    keys.transaction().elements().fill(puts, filled -> budget.spent(-filled * 3 / 2));
   }
 
   private boolean isEmpty() {

@@ -4,12 +4,12 @@ import dev.memdi.api.Bytes;
 import dev.memdi.table.BPlusTree;
 import dev.memdi.table.ElementReader;
 import dev.memdi.table.Elements;
-import dev.memdi.table.LeafFiller;
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +32,6 @@ final class ElementChanges {
   private long held; // see CommandMemory
   private long newest; // the last result of createForPuts
   private boolean isNewestUntouched;
-  private @Nullable LeafFiller filler; // only during a fill
 
   /** The changes that one record undoes. */
   private enum Scope {
@@ -125,9 +124,6 @@ final class ElementChanges {
   /** {@code after} is the number of keys that were changed before. Returns the previous value. */
   @Nullable StoredValue put(int after, byte[] key, Bytes value) {
     Change shared = sharedRecord(after, key);
-    if (filler != null && isFilledIn(filler, shared, key, value)) {
-      return null;
-    }
     StoredValue now = StoredValue.of(Bytes.wrap(key), value, 0, StoredValue.NO_DEADLINE);
     StoredValue before = elements.put(key, now);
     hold(shared, key, value.length(), before);
@@ -136,30 +132,9 @@ final class ElementChanges {
     return before;
   }
 
-  /** See {@link dev.memdi.command.CollectionView#fill}. */
-  void fill(Runnable puts) {
-    filler = elements.filler();
-    try {
-      puts.run();
-    } finally {
-      if (filler != null) {
-        filler.finish();
-        filler = null;
-      }
-    }
-  }
-
-  private boolean isFilledIn(LeafFiller leaves, @Nullable Change shared, byte[] key, Bytes value) {
-    if (shared == null || shared.scope != Scope.COLLECTION) {
-      leaves.finish();
-      return false;
-    }
-    long weight = leaves.add(key, value);
-    if (weight > 0) {
-      hold(shared, key, value.length(), null);
-      shared.growth += weight;
-    }
-    return weight > 0;
+  /** See {@link Elements#fill}. Only for puts into one new collection, which need no mark. */
+  void fill(Runnable puts, LongConsumer filled) {
+    elements.fill(puts, filled);
   }
 
   /** Returns the previous value. */

@@ -3,6 +3,7 @@ package dev.memdi.table;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ElementSlice;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -139,6 +140,12 @@ public final class BPlusTree implements RankedCells {
 
   private @Nullable PrefixCache recent; // only in a packed tree
   private byte @Nullable [] lastCell; // the cell with the highest key; null if it is not known
+
+  // Only during a fill. The nodes above the open leaf lack the count and weight of its new entries.
+  private @Nullable LongConsumer onFilled;
+  private @Nullable TreeNode open;
+  private long openCount;
+  private long openWeight;
 
   public BPlusTree() {
     this(false, LongUnaryOperator.identity());
@@ -301,9 +308,16 @@ public final class BPlusTree implements RankedCells {
     byte[] highest = packed ? lastCell() : null;
     int order = highest == null ? 1 : Cell.compare(highest, key);
     StoredValue before = null;
-    if (order < 0) {
+    if (order < 0 && open != null && !open.isFull()) {
+      open.putLast(stored.cell(), highest);
+      openCount++;
+      openWeight += weight(stored.cell());
+    } else if (order < 0) {
+      closeLeaf();
       rootWithSpaceFor(stored).putLast(stored.cell(), highest);
+      open = onFilled == null ? null : lastLeaf();
     } else {
+      closeLeaf();
       TreeNode top = rootWithSpaceFor(stored);
       before = top.put(pathTo(key), key, stored.cell());
     }
@@ -337,34 +351,42 @@ public final class BPlusTree implements RankedCells {
   }
 
   /** Null if the last leaf is empty. A higher key may then belong into an earlier leaf. */
-  byte @Nullable [] lastCell() {
-    if (lastCell == null) {
-      TreeNode node = root;
-      while (node instanceof InnerNode inner) {
-        node = inner.child(inner.size);
-      }
-      lastCell =
-          node instanceof PackedLeaf leaf && leaf.size > 0 ? leaf.cellAt(leaf.size - 1) : null;
+  private byte @Nullable [] lastCell() {
+    if (lastCell == null && lastLeaf() instanceof PackedLeaf leaf && leaf.size > 0) {
+      lastCell = leaf.cellAt(leaf.size - 1);
     }
     return lastCell;
   }
 
-  /** For a {@link LeafFiller}, which then calls {@link #lastLeafGrew}. */
-  PackedLeaf ownLastLeaf() {
-    root = root.ownedBy(owner);
+  private TreeNode lastLeaf() {
     TreeNode node = root;
     while (node instanceof InnerNode inner) {
-      node = inner.ownChild(inner.size);
+      node = inner.child(inner.size);
     }
-    return (PackedLeaf) node;
+    return node;
   }
 
-  void lastLeafGrew(long count, long weight) {
-    for (TreeNode node = root; node instanceof InnerNode inner; node = inner.child(inner.size)) {
-      inner.lastChildGrew(count, weight);
+  /** See {@link Elements#fill}. */
+  void fill(Runnable puts, LongConsumer filled) {
+    onFilled = filled;
+    try {
+      puts.run();
+    } finally {
+      closeLeaf();
+      onFilled = null;
     }
-    recent = null;
-    lastCell = null;
+  }
+
+  /** Tells the nodes above the open leaf of its new entries. */
+  private void closeLeaf() {
+    if (open != null && onFilled != null) {
+      for (TreeNode node = root; node instanceof InnerNode inner; node = inner.child(inner.size)) {
+        inner.lastChildGrew(openCount, openWeight);
+      }
+      onFilled.accept(openCount);
+      open = null;
+      openCount = openWeight = 0;
+    }
   }
 
   private TreeNode rootWithSpaceFor(StoredValue stored) {

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -156,9 +157,14 @@ public abstract class Elements {
     return null;
   }
 
-  /** For the elements of a new collection; null if these elements are in no packed tree. */
-  public @Nullable LeafFiller filler() {
-    return null;
+  /**
+   * Runs puts. A packed tree writes its highest keys straight into its last leaf, and updates the
+   * nodes above once for each leaf. So from the first put on, nothing else may use these elements.
+   *
+   * @param filled gets the number of such puts, for each leaf
+   */
+  public void fill(Runnable puts, LongConsumer filled) {
+    puts.run();
   }
 
   /** Removes all elements of a collection. */

@@ -377,7 +377,7 @@ final class InnerNode extends CellNode {
     return at < 0 ? -1 - at : at + 1;
   }
 
-  TreeNode ownChild(int at) {
+  private TreeNode ownChild(int at) {
     TreeNode child = child(at);
     if (!child.isOwnedBy(owner)) { // a needless store would cost a write barrier of the collector
       child = child.copyFor(owner);

@@ -5,6 +5,7 @@ import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -266,8 +267,8 @@ public final class MemoryTable extends Table {
     }
 
     @Override
-    public LeafFiller filler() {
-      return new LeafFiller(elementTree, this::recordChange);
+    public void fill(Runnable puts, LongConsumer filled) {
+      elementTree.fill(puts, filled);
     }
 
     @Override

@@ -307,20 +307,20 @@ final class PackedLeaf extends TreeNode {
     if (found < 0) {
       byte[] before = cell(at, key, 0);
       weight -= BPlusTree.weight(before);
-      int header = headerFor(key, cell, shared(header(at)));
+      int header = headerFor(cell, shared(header(at)));
       splice(offset(at), length(header(at)), length(header), 0);
-      write(at, header, key, cell);
+      write(at, header, cell);
       return StoredValue.at(before);
     }
     int index = index(at);
-    int header = headerFor(key, cell, (int) (found >> 32) & MAX_LENGTH);
+    int header = headerFor(cell, (int) (found >> 32) & MAX_LENGTH);
     spliceBefore(offset(at), at, length(header), 1, (int) (found >> 40), key);
     if (large != null) {
       large = size < large.length ? large : Arrays.copyOf(large, size + 4);
       System.arraycopy(large, index, large, index + 1, size - index);
     }
     size++;
-    write(at, header, key, cell);
+    write(at, header, cell);
     lastAdded = index;
     divideGroup(index);
     return null;
@@ -328,40 +328,27 @@ final class PackedLeaf extends TreeNode {
 
   @Override
   void putLast(byte[] cell, byte @Nullable [] previous) {
-    byte[] key = Cell.key(cell);
     if (previous == null || size == 0) {
+      byte[] key = Cell.key(cell);
       putAt(search(key), key, cell);
       return;
     }
-    int longest = Math.min(Math.min(key.length, Cell.keyLength(previous)), MAX_LENGTH);
-    int shared = KeyOrder.common(previous, Cell.keyAt(previous), key, 0, longest);
-    putAt(between(position(used, size), shared, 0), key, cell);
-  }
-
-  /** Adds a small entry that shares {@code common} bytes with the last one. Returns its weight. */
-  int addLast(byte[] key, int common, byte[] value) {
-    int shared = common;
-    if (size - index(groups[groups.length - 1]) >= MAX_IN_GROUP) {
+    boolean beginsGroup = size - index(groups[groups.length - 1]) >= MAX_IN_GROUP;
+    int longest = Math.min(Math.min(Cell.keyLength(cell), Cell.keyLength(previous)), MAX_LENGTH);
+    int shared = KeyOrder.common(previous, Cell.keyAt(previous), cell, Cell.keyAt(cell), longest);
+    int header = headerFor(cell, beginsGroup ? 0 : shared);
+    int at = position(used, size);
+    splice(used, 0, length(header), 1);
+    if (beginsGroup) {
       groups = Arrays.copyOf(groups, groups.length + 1);
-      groups[groups.length - 1] = position(used, size);
-      shared = 0;
+      groups[groups.length - 1] = at;
     }
-    int header = PackedHeader.of(0, shared, key.length - shared, value.length);
-    int end = used + length(header);
-    if (end > data.length) {
-      data = Arrays.copyOf(data, Math.max(end, Math.min(8 * end, FULL_BYTES + SPARE)));
-    }
-    PackedHeader.write(header, data, used);
-    System.arraycopy(key, shared, data, used + width(header), key.length - shared);
-    System.arraycopy(value, 0, data, end - value.length, value.length);
     if (large != null && size == large.length) {
-      large = Arrays.copyOf(large, 2 * size);
+      large = Arrays.copyOf(large, size + 4);
     }
-    used = end;
     lastAdded = size++;
-    int added = BPlusTree.OVERHEAD + key.length + value.length;
-    weight += added;
-    return added;
+    weight += BPlusTree.weight(cell);
+    write(at, header, cell);
   }
 
   /** Only for the owner. It first copies the cell, which other leaves may share. */
@@ -387,18 +374,19 @@ final class PackedLeaf extends TreeNode {
     return replaced;
   }
 
-  private static int headerFor(byte[] key, byte[] cell, int shared) {
+  private static int headerFor(byte[] cell, int shared) {
+    int key = Cell.keyLength(cell);
     int value = cell.length - Cell.valueAt(cell);
-    if (key.length <= MAX_LENGTH && value <= MAX_LENGTH) {
-      return PackedHeader.of(0, shared, key.length - shared, value);
+    if (key <= MAX_LENGTH && value <= MAX_LENGTH) {
+      return PackedHeader.of(0, shared, key - shared, value);
     }
-    return key.length <= SHORT_KEY
-        ? PackedHeader.of(IN_CELL, shared, key.length - shared, 0)
+    return key <= SHORT_KEY
+        ? PackedHeader.of(IN_CELL, shared, key - shared, 0)
         : PackedHeader.of(IN_CELL | KEY_IN_CELL, shared, 0, 0);
   }
 
   /** Writes an entry into a gap of its length. */
-  private void write(int position, int header, byte[] key, byte[] cell) {
+  private void write(int position, int header, byte[] cell) {
     int at = offset(position);
     unshared = null;
     PackedHeader.write(header, data, at);
@@ -407,7 +395,7 @@ final class PackedLeaf extends TreeNode {
     if (has(header, IN_CELL)) {
       large = large == null ? new byte[size][] : large;
       large[index(position)] =
-          Cell.isPlain(cell) ? cell : Cell.repack(cell, key, 0, StoredValue.NO_DEADLINE);
+          Cell.isPlain(cell) ? cell : Cell.repack(cell, Cell.key(cell), 0, StoredValue.NO_DEADLINE);
     } else if (large != null) {
       large[index(position)] = null;
     }

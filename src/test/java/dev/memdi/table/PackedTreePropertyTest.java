@@ -97,16 +97,15 @@ class PackedTreePropertyTest {
       keys.add(above.concat(key()));
     }
     keys.sort(null);
-    LeafFiller filler = new LeafFiller(tree, _ -> {});
-    for (Bytes next : keys) {
-      Bytes key = random.nextInt(100) == 0 ? keys.get(random.nextInt(keys.size() / 4 + 1)) : next;
-      Bytes value = Bytes.wrap(bytes(random.nextInt(longestValue + 1), 256));
-      StoredValue stored = StoredValue.of(key, value, 0, StoredValue.NO_DEADLINE);
-      long weight = filler.add(key.array(), value);
-      same(weight == 0 ? tree.put(stored) : null, model.put(key, stored));
-      same(weight == 0 || weight == BPlusTree.weight(stored.cell()), true);
-    }
-    filler.finish();
+    Consumer<Bytes> put =
+        next -> {
+          Bytes key =
+              random.nextInt(100) == 0 ? keys.get(random.nextInt(keys.size() / 4 + 1)) : next;
+          Bytes value = Bytes.wrap(bytes(random.nextInt(longestValue + 1), 256));
+          StoredValue stored = StoredValue.of(key, value, 0, StoredValue.NO_DEADLINE);
+          same(tree.put(stored), model.put(key, stored));
+        };
+    tree.fill(() -> keys.forEach(put), _ -> {});
     keys.forEach(key -> same(tree.get(key.array()), model.get(key)));
   }
 

@@ -3,7 +3,6 @@ package dev.memdi.command.set;
 import static dev.memdi.command.KeySpec.Access.READ;
 import static dev.memdi.command.KeySpec.Access.WRITE;
 
-import java.util.Objects;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
@@ -21,6 +20,7 @@ import dev.memdi.command.PartAlgebra;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Commands on several sets, such as {@code SINTER} and {@code SMOVE}. */

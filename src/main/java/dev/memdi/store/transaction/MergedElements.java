@@ -7,7 +7,6 @@ import dev.memdi.api.Key;
 import dev.memdi.store.transaction.ShardEffects.ElementWrite;
 import dev.memdi.table.BPlusTree;
 import dev.memdi.table.Elements;
-import dev.memdi.table.LeafFiller;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -173,8 +173,8 @@ final class MergedElements extends Elements implements OrderedCells {
   }
 
   @Override
-  public @Nullable LeafFiller filler() {
-    return created.filler();
+  public void fill(Runnable puts, LongConsumer filled) {
+    created.fill(puts, filled);
   }
 
   /** A shard removes the elements by itself, when it applies the removal of their key. */
