@@ -144,8 +144,10 @@ public final class Cell {
 
   /** A cell with the same content for another key, revision or deadline. */
   static byte[] repack(byte[] cell, byte[] key, long revision, long deadline) {
-    byte[] value = Arrays.copyOfRange(cell, valueAt(cell), cell.length);
-    byte[] packed = pack(key, value, revision, deadline);
+    int length = cell.length - valueAt(cell);
+    byte[] packed = blank(key.length, length, revision, deadline);
+    System.arraycopy(key, 0, packed, keyAt(packed), key.length);
+    System.arraycopy(cell, valueAt(cell), packed, packed.length - length, length);
     return isCollection(cell) ? asCollection(packed) : packed;
   }
 
