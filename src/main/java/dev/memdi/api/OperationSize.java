@@ -112,8 +112,8 @@ public final class OperationSize {
   /** Streams would take longer than the rest of the work, and every write is measured. */
   private static <T> int sum(List<T> parts, ToIntFunction<T> size) {
     int sum = 0;
-    for (T part : parts) {
-      sum += size.applyAsInt(part);
+    for (int i = 0; i < parts.size(); i++) {
+      sum += size.applyAsInt(parts.get(i));
     }
     return sum;
   }

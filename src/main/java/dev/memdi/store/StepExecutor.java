@@ -74,6 +74,7 @@ final class StepExecutor {
       return failed;
     }
     transaction.memory().limitUnlessReserved(transaction.bounds(), allowance);
+    transaction.expect(write.steps().size());
     List<Result> results = new ArrayList<>(write.steps().size());
     long answered = 0;
     long large = 0; // a part of these

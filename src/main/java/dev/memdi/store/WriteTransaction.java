@@ -102,6 +102,11 @@ final class WriteTransaction {
     elements.begin(atIndex);
   }
 
+  /** The write will change about that many keys. */
+  void expect(int keys) {
+    changes.ensureCapacity(keys);
+  }
+
   /** From now on, the state may hold what nodes below the feature level of commands can't read. */
   void noteCommands() {
     usesCommands = true;
@@ -245,7 +250,9 @@ final class WriteTransaction {
   void beginStep(Step step, boolean ofClient) {
     if (merged != null || accesses.isOn()) {
       touches = KeyLookups.touches(step, ofClient);
-      for (Key key : KeyLookups.counted(step)) {
+      List<Key> counted = KeyLookups.counted(step);
+      for (int i = 0; i < counted.size(); i++) { // most steps have none, and need no iterator
+        Key key = counted.get(i);
         (merged != null ? merged : accesses.counter).lookedUp(key, peek(key) != null);
       }
     }

@@ -123,7 +123,7 @@ public final class DataCommands {
 
   /** Like {@link #of}, but it also finds the scans and flushes; null if there is none. */
   public static @Nullable DataCommand find(List<Bytes> arguments) {
-    DataCommand found = NAMED.get(arguments.getFirst());
+    DataCommand found = NAMED.get(arguments.get(0)); // getFirst is megamorphic
     if (found != null) {
       return found;
     }

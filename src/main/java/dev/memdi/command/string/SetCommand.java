@@ -71,7 +71,7 @@ final class SetCommand {
     if (at + 1 == in.size()) {
       throw CommandException.syntax();
     }
-    if (in.option(at).equals("IFEQ")) {
+    if (Arguments.is(in.argument(at), "ifeq")) {
       when(new Condition.Holds(in.argument(at + 1)));
     } else {
       Ttl wanted = Ttl.ofOption(in, at);
@@ -119,9 +119,7 @@ final class SetCommand {
       return new Operation.Delete(key, condition);
     }
     Expiry expiry =
-        ttl.map(Ttl::left)
-            .<Expiry>map(Expiry.After::new)
-            .orElse(keeps ? Expiry.KEEP : Expiry.NEVER);
+        ttl.isPresent() ? new Expiry.After(ttl.get().left()) : keeps ? Expiry.KEEP : Expiry.NEVER;
     return new Operation.Set(key, value, expiry, condition);
   }
 }

@@ -56,6 +56,9 @@ final class ArrivalOrder implements RequestQueue.Listener {
     }
   }
 
+  /** What holds for all writes of a command that arrive together. */
+  private record Writer(Bytes name, KeySpec keys, int keyspace, Prefixes writable) {}
+
   private record Wait(long request, PendingWrites.Group writes) {}
 
   private record Read(long request, KeySpec keys, List<Bytes> words) {}
@@ -68,6 +71,7 @@ final class ArrivalOrder implements RequestQueue.Listener {
   private final Queue<OwnWrites> own = new ArrayDeque<>(1);
   private final Deque<Wait> waits = new ArrayDeque<>(1);
   private @Nullable OwnWrites open;
+  private @Nullable Writer writer; // of the last write in the open group
   private @Nullable Read unchecked; // the only request of the connection
   private @Nullable List<Integer> transaction; // the hashes of the keys that EXEC will write
   private long lastBlocking; // the requests behind it have not reached the store, as in Redis
@@ -82,8 +86,13 @@ final class ArrivalOrder implements RequestQueue.Listener {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // the parser shares a repeated name
   public void arrived(long number, WireRequest request) {
     checkRead();
+    if (writer != null && writer.name == request.words().get(0) && lastBlocking <= lastExecuted) {
+      addKeys(number, writer.keys, request.words(), writer);
+      return;
+    }
     Command command = backend.commands().find(request.words()).orElse(null);
     if (command == null || lastBlocking > lastExecuted) {
       return;
@@ -97,11 +106,14 @@ final class ArrivalOrder implements RequestQueue.Listener {
       if (number == lastExecuted + 1) {
         unchecked = new Read(number, command.keys(), request.words());
       } else if (!pending.isEmpty()) {
-        addKeys(number, command.keys(), request.words(), false);
+        addKeys(number, command.keys(), request.words(), null);
       }
     } else if ((command.has(Command.Flag.WRITE) || command.isIn(Category.SCRIPTING))
         && announces(command.name(), command.needs())) {
-      addKeys(number, command.keys(), request.words(), true);
+      Prefixes writable = client.router().checks().writable();
+      Writer next = new Writer(request.words().get(0), command.keys(), hashOfKeyspace(), writable);
+      writer = command.isSubcommand() || command.has(Command.Flag.BLOCKING) ? null : next;
+      addKeys(number, command.keys(), request.words(), next);
     }
   }
 
@@ -138,7 +150,7 @@ final class ArrivalOrder implements RequestQueue.Listener {
     Read read = unchecked;
     unchecked = null;
     if (read != null && !pending.isEmpty()) {
-      addKeys(read.request, read.keys, read.words, false);
+      addKeys(read.request, read.keys, read.words, null);
     }
   }
 
@@ -163,8 +175,9 @@ final class ArrivalOrder implements RequestQueue.Listener {
         && client.node().allows(command, need);
   }
 
-  private void addKeys(long request, KeySpec keys, List<Bytes> words, boolean writes) {
-    int keyspace = hashOfKeyspace();
+  /** {@code writes} is null for a read. */
+  private void addKeys(long request, KeySpec keys, List<Bytes> words, @Nullable Writer writes) {
+    int keyspace = writes == null ? hashOfKeyspace() : writes.keyspace;
     if (keys.isMovable()) {
       keys.find(words).forEach(key -> addKey(request, keyspace, words.get(key.position()), writes));
       return;
@@ -176,11 +189,11 @@ final class ArrivalOrder implements RequestQueue.Listener {
     }
   }
 
-  private void addKey(long request, int keyspace, Bytes name, boolean writes) {
+  private void addKey(long request, int keyspace, Bytes name, @Nullable Writer writes) {
     int keyHash = keyspace ^ hashOf(name.array(), 0, name.length());
-    if (!writes) {
+    if (writes == null) {
       addRead(request, keyHash);
-    } else if (client.router().checks().writable().contains(name)) {
+    } else if (writes.writable.contains(name)) {
       addWrite(request, keyHash);
     }
   }
@@ -223,6 +236,7 @@ final class ArrivalOrder implements RequestQueue.Listener {
   /** Later writes begin a new group, so that readers of the earlier ones do not wait for them. */
   void endGroup() {
     open = null;
+    writer = null;
   }
 
   /** Whether the request with that number may start. */

@@ -58,6 +58,8 @@ public final class SizeCheck {
   static @Nullable Refusal operation(Operation operation, Limits limits) {
     return switch (operation) {
       case Operation.Get get -> key(get.key(), limits);
+      case Operation.Elements read -> key(read.key(), limits);
+      case Operation.Contains read -> key(read.key(), limits);
       case Operation.Call(CommandCall call) -> call(call, limits);
       case Operation.Exec exec -> operation(exec.steps(), limits);
       case Operation.Coordination _, Operation.Fetch _ ->
@@ -106,7 +108,8 @@ public final class SizeCheck {
       case Step.Together together -> operation(together.batch(), limits);
       case Step.Alter alter -> either(key(alter.key(), limits), edit(alter, limits));
       case Step.Splice splice -> either(key(splice.key(), limits), value(splice.bytes(), limits));
-      case Step.Peek _, Step.Inspect _, Step.Retime _, Step.AddDecimal _, Step.Copy _ ->
+      case Step.Retime retime -> key(retime.key(), limits);
+      case Step.Peek _, Step.Inspect _, Step.AddDecimal _, Step.Copy _ ->
           first(step.keys(), limits, SizeCheck::key);
     };
   }

@@ -42,6 +42,7 @@ class ArrivalOrderTest {
       strings = {
         "DEL k",
         "UNLINK other k",
+        "*2\r\n$3\r\nDEL\r\n$1\r\nj\r\n*2\r\n$3\r\nDEL\r\n$1\r\nk",
         "SCRIPT EXISTS ends-the-batch\r\nDEL k",
         "MULTI\r\nDEL k\r\nEXEC",
         "EVAL \"redis.call('del', KEYS[1])\" 1 k"
@@ -59,7 +60,10 @@ class ArrivalOrderTest {
         assertThat(found).isEqualTo(":0");
         timely++;
       }
-      (SLOW + removal).lines().forEach(_ -> writer.read());
+      (SLOW + removal)
+          .lines()
+          .filter(line -> line.contains(" ") || line.matches("MULTI|EXEC|[*]2"))
+          .forEach(_ -> writer.read());
     }
   }
 

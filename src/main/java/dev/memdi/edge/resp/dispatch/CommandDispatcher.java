@@ -76,8 +76,10 @@ public final class CommandDispatcher {
   private static Plan checkedPlan(
       Optional<Command> found, WireRequest request, Client client, RespBackend backend) {
     try {
-      Command command =
-          found.orElseThrow(() -> backend.commands().unknown(request, !backend.users().isEmpty()));
+      if (found.isEmpty()) {
+        throw backend.commands().unknown(request, !backend.users().isEmpty());
+      }
+      Command command = found.get();
       boolean queued = isQueued(command, client);
       if (queued) {
         client.stateChanges().queued(command.name(), request.words());

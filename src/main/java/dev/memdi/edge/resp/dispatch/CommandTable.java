@@ -70,7 +70,7 @@ public final class CommandTable {
 
   /** The command or subcommand of a request. */
   public Optional<Command> find(List<Bytes> arguments) {
-    Optional<Command> found = asWritten.get(arguments.getFirst());
+    Optional<Command> found = asWritten.get(arguments.get(0)); // getFirst is megamorphic
     return found != null ? found : findInAnyCase(arguments);
   }
 
