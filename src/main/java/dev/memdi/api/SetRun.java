@@ -78,6 +78,16 @@ public final class SetRun implements Operation.Write {
     return array;
   }
 
+  /** Its bytes, which are copied if its array has others too. */
+  public Bytes bytes() {
+    return sizeInBytes() == array.length ? Bytes.wrap(array) : Bytes.copyOf(array, from, to);
+  }
+
+  /** The bytes that a set takes in a run. */
+  public static int sizeOf(int keyLength, int valueLength) {
+    return HEADER + keyLength + valueLength;
+  }
+
   /** The position of the first set in the array. */
   public int start() {
     return from;
@@ -159,7 +169,7 @@ public final class SetRun implements Operation.Write {
 
   @Override
   public int hashCode() {
-    return Arrays.hashCode(Arrays.copyOfRange(array, from, to));
+    return bytes().hashCode();
   }
 
   @Override
@@ -169,7 +179,6 @@ public final class SetRun implements Operation.Write {
 
   /** Collects the sets of one run after the other. */
   public static final class Builder {
-    private static final int KEPT_CAPACITY = 64 << 10;
     private static final byte[] NONE = {};
 
     private byte[] buffer = NONE;
@@ -178,6 +187,11 @@ public final class SetRun implements Operation.Write {
     private int flag = BEGINS_WRITE;
 
     public Builder() {}
+
+    /** Creates a builder that copies its sets only once if they have exactly that size. */
+    public Builder(int bytes) {
+      buffer = new byte[bytes];
+    }
 
     /** Lets the next set begin another write. */
     public void beginWrite() {
@@ -188,7 +202,7 @@ public final class SetRun implements Operation.Write {
     public void add(
         Bytes prefix, byte[] source, int nameAt, int nameLength, int valueAt, int valueLength) {
       int keyLength = prefix.length() + nameLength;
-      int end = size + HEADER + keyLength + valueLength;
+      int end = size + sizeOf(keyLength, valueLength);
       if (end > buffer.length) {
         buffer = Arrays.copyOf(buffer, Math.max(end, 2 * buffer.length));
       }
@@ -213,8 +227,9 @@ public final class SetRun implements Operation.Write {
       if (size == 0) {
         throw new IllegalStateException("no set was added");
       }
-      SetRun run = new SetRun(Arrays.copyOf(buffer, size), 0, size, writes);
-      buffer = buffer.length > KEPT_CAPACITY ? NONE : buffer;
+      byte[] exact = size == buffer.length ? buffer : Arrays.copyOf(buffer, size);
+      SetRun run = new SetRun(exact, 0, size, writes);
+      buffer = NONE;
       size = 0;
       writes = 0;
       beginWrite();

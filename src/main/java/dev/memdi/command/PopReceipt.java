@@ -44,7 +44,7 @@ public record PopReceipt(List<Long> confirmed, List<Long> renewed) {
   /** Whether a burst has only a receipt, which no quota may count or refuse. */
   public static boolean isAloneIn(Burst burst) {
     return burst.count() == 1
-        && burst.bytes().length() < MAX_BYTES
+        && burst.size() < MAX_BYTES
         && new BurstDecoder(burst).next() instanceof LoggedCommand.Client client
         && of(Popped.stepsOf(client.write())) != null;
   }

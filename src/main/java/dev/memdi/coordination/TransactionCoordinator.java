@@ -87,7 +87,7 @@ final class TransactionCoordinator {
   void add(Burst burst, long shardTime, long arrivedMillis, ActorRef<Answers> replyTo) {
     context.clocks().arrived(shardTime, arrivedMillis);
     scheduler.advanceHomeTime(shardTime);
-    if (burst.bytes().length() <= CoordinatorLimits.LOOP_BURST_BYTES) {
+    if (burst.size() <= CoordinatorLimits.LOOP_BURST_BYTES) {
       enqueue(burst, arrivedMillis, replyTo);
     } else if (burst.count() > 1 || !queue.recordRetry(firstId(burst), replyTo)) {
       // A batch in flight may hold locks, so it must not wait for a free thread.

@@ -156,7 +156,7 @@ record StoredEntries<K, V>(
 
   private Bytes write(Class<?> type, Object object) {
     try {
-      return Bytes.wrap(serializer.serialize(type.cast(object)));
+      return Bytes.copyOf(serializer.serialize(type.cast(object))); // it may be the object itself
     } catch (IOException e) {
       throw cannotStore(object, e);
     }

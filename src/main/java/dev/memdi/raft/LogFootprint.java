@@ -1,5 +1,6 @@
 package dev.memdi.raft;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.core.log.Payload;
@@ -44,7 +45,8 @@ final class LogFootprint {
     if (entry.payload() instanceof Payload.Commands commands) {
       long excess =
           commands.bursts().stream()
-              .mapToLong(burst -> burst.bytes().length())
+              .flatMap(burst -> burst.parts().stream())
+              .mapToLong(Bytes::length)
               .map(length -> sizeOfArray.applyAsLong(length) - length)
               .sum();
       if (excess > 0) {

@@ -112,7 +112,7 @@ final class WriteAdmission {
             && environment.memory().mayFillByRecovery(driver.tableBytes() + core.log().bytes());
     long awaited =
         core.isLeader() && (isRecovering || isCapacityLimited()) ? lastPossiblyCommitted() : 0;
-    int bytes = write.burst().bytes().length();
+    int bytes = write.burst().size();
     if (delayed.isEmpty()
         && !isThrottled()
         && !lacksMemoryFor(write)
@@ -141,7 +141,7 @@ final class WriteAdmission {
   }
 
   private boolean lacksMemoryFor(Replicator.Write write) {
-    return memory.delays(write.burst().bytes().length()) || waitsForCopy(write);
+    return memory.delays(write.burst().size()) || waitsForCopy(write);
   }
 
   /** A write that outruns a resharding waits like one that lacks memory. */
@@ -208,7 +208,7 @@ final class WriteAdmission {
     }
     while (!delayed.isEmpty() && !mustWait(delayed.element(), admission)) {
       Replicator.Write write = delayed.element().write;
-      int bytes = write.burst().bytes().length();
+      int bytes = write.burst().size();
       boolean lacksMemory = batcher.takesWrites() && (isThrottled() || memory.delays(bytes));
       // A huge write of another node waits there, since that node has a copy anyway.
       boolean returns = memory.isHuge(bytes) && write.replyTo().path().address().hasGlobalScope();
@@ -289,7 +289,7 @@ final class WriteAdmission {
     BurstContent content = BurstContent.of(write.burst());
     WriteThrottle throttle = table.throttle();
     if (throttle != null) {
-      throttle.admitted(write.burst().bytes().length());
+      throttle.admitted(write.burst().size());
     }
     if (!batcher.takesWrites()) {
       write.rejectTo().tell(batcher.rejection(write.number()));
@@ -318,7 +318,7 @@ final class WriteAdmission {
    * A coordinator's messages always pass, since they release locks.
    */
   private boolean fitsReserve(Replicator.Write write, BurstContent content) {
-    int bytes = write.burst().bytes().length();
+    int bytes = write.burst().size();
     long logged = content == BurstContent.EXECS ? 0 : bytes + 256; // with the journal's headers
     return (content != BurstContent.PLAIN || bytes <= SMALL_BURST)
         && (environment.memory().takeLogAllowance(logged) || content == BurstContent.COORDINATION);
@@ -354,8 +354,7 @@ final class WriteAdmission {
 
   /** A large burst is not worth the copy: it brings its data, and has no short commands. */
   private Replicator.Write markIfNearlyFull(Replicator.Write asked) {
-    return environment.memory().hasLittleCapacity(shard)
-            && asked.burst().bytes().length() < LARGE_ENTRIES
+    return environment.memory().hasLittleCapacity(shard) && asked.burst().size() < LARGE_ENTRIES
         ? new Replicator.Write(
             asked.number(),
             BurstEncoder.nearlyFull(asked.burst()),
@@ -387,7 +386,7 @@ final class WriteAdmission {
 
   /** A dry run copies the burst's values on the event loop, and without a reservation. */
   private boolean isWorthDryRun(Burst burst) {
-    int bytes = burst.bytes().length();
+    int bytes = burst.size();
     return bytes >= MIN_DRY_RUN
         && bytes <= MAX_DRY_RUN
         && !memory.isHuge(bytes)

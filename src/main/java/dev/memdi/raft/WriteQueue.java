@@ -93,7 +93,7 @@ final class WriteQueue {
    */
   boolean add(
       Replicator.Write write, @Nullable NodeId follower, boolean mayOffer, long pending, long now) {
-    int bytes = write.burst().bytes().length();
+    int bytes = write.burst().size();
     boolean mayExceed =
         bytes > limit || BurstContent.of(write.burst()) == BurstContent.COORDINATION;
     long used = pending + waitingBytes;
@@ -111,7 +111,7 @@ final class WriteQueue {
 
   void addOwn(Burst burst, long now) {
     waiting.add(new Waiting(burst, Optional.empty(), null, false, now));
-    waitingBytes += burst.bytes().length();
+    waitingBytes += burst.size();
     waitingWrites += burst.count();
   }
 
@@ -140,7 +140,7 @@ final class WriteQueue {
     for (var all = waiting.iterator(); all.hasNext() && budget > 0; ) {
       Waiting next = all.next();
       bursts.add(next.burst());
-      budget -= next.burst().bytes().length();
+      budget -= next.burst().size();
       NodeId follower = next.asked();
       if (follower != null && !asked.contains(follower)) {
         asked.add(follower);
@@ -180,7 +180,7 @@ final class WriteQueue {
     long index = entry.first();
     for (Burst burst : commands.bursts()) {
       Waiting next = waiting.removeFirst();
-      waitingBytes -= burst.bytes().length();
+      waitingBytes -= burst.size();
       waitingWrites -= burst.count();
       ackedByLeader -= next.write().isPresent() ? next.write().get().ackLeader().size() : 0;
       boolean ofCoordinator = BurstContent.of(burst) == BurstContent.COORDINATION;

@@ -39,9 +39,6 @@ record WriteBursts(BurstEncoder encoder, int burstBytes, LongSupplier numbers) {
 
   private static final int LARGE = 32 << 20;
 
-  /** A larger write is not encoded into a growing array, which takes up to four times its size. */
-  private static final int COPIED_ONCE = 1 << 20;
-
   private record Group(
       long session, boolean ackLeader, List<Map.Entry<Long, PendingOperation>> writes) {}
 
@@ -112,14 +109,11 @@ record WriteBursts(BurstEncoder encoder, int burstBytes, LongSupplier numbers) {
       Operation.Write operation =
           ControlCodec.encode(
               (Operation.Write) pending.operation(), pending.submission().control());
-      if (pending.bytes() > COPIED_ONCE && encoder.count() == 0) {
+      if (pending.bytes() > LARGE && encoder.count() == 0) {
         Supplier<Burst> later =
             encoder.buildLater(write.getKey(), operation, pending.allowance(allowance), floor);
         List<Long> ackLeader = group.ackLeader() ? List.of(write.getKey()) : List.of();
-        bursts.add(
-            pending.bytes() > LARGE
-                ? new WriteBurst(number, later, pending.bytes(), ackLeader)
-                : encoded(number, later.get(), ackLeader));
+        bursts.add(new WriteBurst(number, later, pending.bytes(), ackLeader));
       } else {
         encoder.add(write.getKey(), operation, pending.allowance(allowance));
         sequences.add(write.getKey());
@@ -133,11 +127,9 @@ record WriteBursts(BurstEncoder encoder, int burstBytes, LongSupplier numbers) {
   }
 
   private WriteBurst finish(long number, List<Long> sequences, long floor, boolean ackLeader) {
-    return encoded(number, encoder.build(floor), ackLeader ? List.copyOf(sequences) : List.of());
-  }
-
-  private static WriteBurst encoded(long number, Burst burst, List<Long> ackLeader) {
-    return new WriteBurst(number, () -> burst, burst.bytes().length(), ackLeader);
+    Burst burst = encoder.build(floor);
+    List<Long> early = ackLeader ? List.copyOf(sequences) : List.of();
+    return new WriteBurst(number, () -> burst, burst.size(), early);
   }
 
   /**

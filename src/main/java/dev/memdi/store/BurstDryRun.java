@@ -39,9 +39,9 @@ public final class BurstDryRun {
     }
     var history = new History(History.UNWATCHED, 0, StoreRules.SOUND);
     var executor = new WriteExecutor(StoreRules.SOUND, table, history);
-    long work = PublishedTable.DIRECT_WORK + burst.bytes().length() / BYTES_PER_UNIT;
+    long work = PublishedTable.DIRECT_WORK + burst.size() / BYTES_PER_UNIT;
     executor.transaction().budget().limitTo(work);
-    executor.transaction().memory().setRequestBytes(burst.bytes().length());
+    executor.transaction().memory().setRequestBytes(burst.size());
     List<LoggedCommand.Client> writes = new ArrayList<>();
     new BurstDecoder(burst).forEachRemaining(write -> writes.add((LoggedCommand.Client) write));
     try {

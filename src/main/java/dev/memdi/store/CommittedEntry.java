@@ -68,7 +68,7 @@ public record CommittedEntry(
   long bytes() {
     long bytes = 0;
     for (int i = 0; i < bursts.size(); i++) {
-      bytes += bursts.get(i).bytes().length();
+      bytes += bursts.get(i).size();
     }
     return bytes;
   }

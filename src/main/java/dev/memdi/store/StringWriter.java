@@ -77,7 +77,8 @@ final class StringWriter {
       int to = from + Math.min(pieceBytes, bytes.length - from);
       int end = StringPieces.endWithoutZeros(bytes, from, to);
       if (end > from || from == 0) { // a number without elements would count as free
-        add(pieces.keyAt(from), Bytes.copyOf(bytes, from, end));
+        byte[] key = pieces.keyAt(from);
+        add(key, StoredValue.ofPart(key, bytes, from, end));
       }
       from = to;
     } while (from < bytes.length);
@@ -90,8 +91,8 @@ final class StringWriter {
   }
 
   /** The growth counts when a key gets the string, against that of the string which it replaces. */
-  private void add(byte[] key, Bytes piece) {
-    elements.put(key, StoredValue.of(Bytes.wrap(key), piece, 0, StoredValue.NO_DEADLINE));
+  private void add(byte[] key, StoredValue piece) {
+    elements.put(key, piece);
     transaction.elements().changed(transaction.size(), 0, () -> elements.remove(key));
   }
 
@@ -108,7 +109,8 @@ final class StringWriter {
       source.scan(elements.cells(), 0, source.length(), all::add);
       StringPieces copy = create(source.length(), source.pieceBytes());
       for (StoredValue piece : all) {
-        add(Elements.withNumber(piece.key().array(), copy.number()), piece.value());
+        StoredValue own = Elements.withNumber(piece, copy.number());
+        add(own.key().array(), own);
         transaction.memory().wrote(piece.length());
       }
       transaction.put(to, copy, deadline, causes);

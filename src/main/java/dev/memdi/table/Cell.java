@@ -50,14 +50,14 @@ public final class Cell {
   private Cell() {}
 
   static byte[] pack(byte[] key, byte[] value, long revision, long deadline) {
-    return pack(key, value, value.length, revision, deadline);
+    return pack(key, value, 0, value.length, revision, deadline);
   }
 
-  /** With the first {@code length} bytes of {@code value}. */
-  static byte[] pack(byte[] key, byte[] value, int length, long revision, long deadline) {
+  /** With {@code length} bytes of {@code value}, from that position on. */
+  static byte[] pack(byte[] key, byte[] value, int from, int length, long revision, long deadline) {
     byte[] cell = blank(key.length, length, revision, deadline);
     System.arraycopy(key, 0, cell, keyAt(cell), key.length);
-    System.arraycopy(value, 0, cell, cell.length - length, length);
+    System.arraycopy(value, from, cell, cell.length - length, length);
     return cell;
   }
 

@@ -33,7 +33,8 @@ public final class StoredValue {
 
   /** Creates the entry for {@code key} with what was written as its value. */
   public static StoredValue of(Bytes key, ByteWriter value, long revision, long deadline) {
-    return new StoredValue(Cell.pack(key.array(), value.array(), value.size(), revision, deadline));
+    return new StoredValue(
+        Cell.pack(key.array(), value.array(), 0, value.size(), revision, deadline));
   }
 
   /** Creates the entry for {@code key} with the joined pieces as its value. */
@@ -43,6 +44,11 @@ public final class StoredValue {
     ByteBuffer rest = ByteBuffer.wrap(cell).position(Cell.keyAt(cell)).put(key.array());
     pieces.forEach(rest::put);
     return new StoredValue(cell);
+  }
+
+  /** Creates an element whose value is a copy of a part of an array. */
+  public static StoredValue ofPart(byte[] key, byte[] source, int from, int to) {
+    return new StoredValue(Cell.pack(key, source, from, to - from, 0, NO_DEADLINE));
   }
 
   /** Creates the entry for the set at that position of a run. */

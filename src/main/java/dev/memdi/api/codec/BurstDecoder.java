@@ -26,7 +26,7 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
   private long sequence;
 
   public BurstDecoder(Burst burst) {
-    this.in = new ByteReader(burst.bytes());
+    this.in = new ByteReader(burst);
     int first = in.takeByte();
     int version = first & ~BurstEncoder.NEARLY_FULL;
     int latest = BurstEncoder.WHOLE_VERSION + BurstEncoder.WITH_MEMORY;
@@ -60,9 +60,9 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
 
   /** The {@link Allowance} of a burst's last write, or 0 if it has none. Nothing is decoded. */
   public static long lastAllowance(Burst burst) {
-    Bytes bytes = burst.bytes();
-    int exponent =
-        isWhole(bytes.at(0) & ~BurstEncoder.NEARLY_FULL) ? bytes.at(bytes.length() - 1) : 0;
+    int version = burst.parts().getFirst().at(0) & ~BurstEncoder.NEARLY_FULL;
+    Bytes last = burst.parts().getLast();
+    int exponent = isWhole(version) ? last.at(last.length() - 1) : 0;
     return exponent == 0 ? 0 : Allowance.ofExponent(exponent);
   }
 

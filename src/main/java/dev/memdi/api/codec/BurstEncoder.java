@@ -6,6 +6,8 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.WriteBounds;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -52,12 +54,11 @@ public final class BurstEncoder {
 
   private static final int KIND_OFFSET = 1;
   private static final int FLOOR_OFFSET = 2 + Long.BYTES;
-  private static final int KEPT_CAPACITY = 1 << 20;
 
   private final long home;
   private WriteBounds bounds;
   private boolean whole;
-  private ByteWriter out = new ByteWriter(1024);
+  private final ByteWriter out = ByteWriter.inPieces(1024);
   private int count;
   private long previous;
   private long incarnation;
@@ -131,7 +132,7 @@ public final class BurstEncoder {
 
   /** The size of the burst if it were built now. */
   public int sizeInBytes() {
-    return out.size();
+    return Math.toIntExact(out.totalSize());
   }
 
   /**
@@ -143,8 +144,8 @@ public final class BurstEncoder {
     if (count == 0) {
       throw new IllegalStateException("no write was added");
     }
-    out.setLong(FLOOR_OFFSET, floor);
-    Burst burst = new Burst(count, out.toBytes());
+    Burst burst = new Burst(count, out.takePieces());
+    ByteBuffer.wrap(burst.parts().getFirst().array()).putLong(FLOOR_OFFSET, floor);
     incarnation = home;
     begin();
     return burst;
@@ -152,23 +153,22 @@ public final class BurstEncoder {
 
   /**
    * Like {@link #add} and {@link #build} for a burst with one large write. The result encodes it on
-   * any thread, and copies its values only once.
+   * any thread.
    */
   public Supplier<Burst> buildLater(
       long sequence, Operation.Write write, long allowance, long floor) {
     if (count > 0) {
       throw new IllegalStateException("the burst has other writes");
     }
-    out.setLong(FLOOR_OFFSET, floor);
-    BurstEncoder own = new BurstEncoder(incarnation);
-    own.whole = whole;
-    own.out = ByteWriter.inPieces(256);
-    own.out.putRaw(out.array(), 0, out.size());
+    BurstEncoder own = new BurstEncoder(incarnation, bounds);
+    if (whole) {
+      own.markWhole();
+    }
     incarnation = home;
     begin();
     return () -> {
       own.add(sequence, write, allowance);
-      return new Burst(own.count, own.out.toBytes());
+      return own.build(floor);
     };
   }
 
@@ -188,22 +188,24 @@ public final class BurstEncoder {
    * to the data are refused. A burst without bounds is returned unchanged.
    */
   public static Burst without(WriteBounds.Room room, Burst burst) {
-    if (burst.bytes().at(KIND_OFFSET) != BOUNDED) {
-      return burst;
-    }
-    byte[] bytes = burst.bytes().array().clone();
-    bytes[KIND_OFFSET] = (byte) kindOf(room);
-    return new Burst(burst.count(), Bytes.wrap(bytes));
+    return at(burst, KIND_OFFSET) == BOUNDED ? with(burst, KIND_OFFSET, kindOf(room)) : burst;
   }
 
   /** Marks a burst as {@link WriteBounds#nearlyFull}, unless its version is too early for that. */
   public static Burst nearlyFull(Burst burst) {
-    if (burst.bytes().at(0) <= WHOLE_VERSION) {
-      return burst;
-    }
-    byte[] bytes = burst.bytes().array().clone();
-    bytes[0] |= NEARLY_FULL;
-    return new Burst(burst.count(), Bytes.wrap(bytes));
+    return at(burst, 0) > WHOLE_VERSION ? with(burst, 0, at(burst, 0) | NEARLY_FULL) : burst;
+  }
+
+  private static byte at(Burst burst, int offset) {
+    return burst.parts().getFirst().at(offset);
+  }
+
+  private static Burst with(Burst burst, int offset, int value) {
+    List<Bytes> parts = new ArrayList<>(burst.parts());
+    byte[] first = parts.getFirst().array().clone();
+    first[offset] = (byte) value;
+    parts.set(0, Bytes.wrap(first));
+    return new Burst(burst.count(), parts);
   }
 
   private static int kindOf(WriteBounds.Room room) {
@@ -244,13 +246,10 @@ public final class BurstEncoder {
   }
 
   public static boolean isEvict(Burst burst) {
-    return burst.bytes().at(KIND_OFFSET) == EVICT;
+    return at(burst, KIND_OFFSET) == EVICT;
   }
 
   private void begin() {
-    if (out.array().length > KEPT_CAPACITY) {
-      out = new ByteWriter(1024); // release the buffer after a giant value
-    }
     boolean bounded = !bounds.equals(WriteBounds.WIDEST);
     whole = false;
     out.truncate(0);

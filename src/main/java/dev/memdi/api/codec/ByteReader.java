@@ -1,5 +1,6 @@
 package dev.memdi.api.codec;
 
+import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.SetRun;
 import java.lang.invoke.MethodHandles;
@@ -24,9 +25,12 @@ public final class ByteReader {
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
-  private final byte[] array;
-  private final int end;
+  private byte[] array;
+  private int end;
   private int at;
+  private List<Bytes> pieces = List.of(); // of a burst
+  private int piece;
+  private int laterBytes;
   private @Nullable DecodeBudget budget;
 
   public ByteReader(Bytes bytes) {
@@ -37,6 +41,13 @@ public final class ByteReader {
   public ByteReader(Bytes bytes, DecodeBudget budget) {
     this(bytes);
     this.budget = budget;
+  }
+
+  /** Reads a burst in the pieces of the {@link ByteWriter} that has encoded it. */
+  ByteReader(Burst burst) {
+    this(burst.parts().getFirst());
+    pieces = burst.parts();
+    laterBytes = burst.size() - end;
   }
 
   /** Shares {@code array}, which must not change while it is read. */
@@ -52,12 +63,12 @@ public final class ByteReader {
   }
 
   public int remaining() {
-    return end - at;
+    return end - at + laterBytes;
   }
 
   /** Throws an exception if bytes are left. */
   public void expectEnd() {
-    if (at != end) {
+    if (remaining() > 0) {
       throw new MalformedBytesException(remaining() + " bytes too many at offset " + at);
     }
   }
@@ -136,14 +147,21 @@ public final class ByteReader {
   }
 
   int takeCount(String what, int memoryOfEach) {
-    int count = takeLength(what);
+    int count = takeAtMostRemaining(what);
     if (budget != null) {
       budget.charge((long) count * memoryOfEach);
     }
     return count;
   }
 
+  /** Reads the length of a byte string, which then begins at the present position. */
   private int takeLength(String what) {
+    int length = takeAtMostRemaining(what);
+    require(length);
+    return length;
+  }
+
+  private int takeAtMostRemaining(String what) {
     long count = takeVarint();
     if (count < 0 || count > remaining()) {
       throw new MalformedBytesException(
@@ -172,13 +190,13 @@ public final class ByteReader {
     return takeBoolean() ? Optional.of(value.get()) : Optional.empty();
   }
 
-  /** Reads a byte string as a copy, so that a small value does not keep a large burst in memory. */
+  /** Reads a byte string. It shares only a whole piece, so it keeps no other bytes in memory. */
   public Bytes takeBytes() {
     int length = takeLength("bytes");
     if (length == 0) {
       return Bytes.EMPTY;
     }
-    Bytes bytes = Bytes.copyOf(array, at, at + length);
+    Bytes bytes = length == array.length ? Bytes.wrap(array) : Bytes.copyOf(array, at, at + length);
     at += length;
     return bytes;
   }
@@ -186,7 +204,7 @@ public final class ByteReader {
   /** Like {@link #takeBytes()}, but returns {@code likely} itself if it has the same bytes. */
   Bytes takeBytes(Bytes likely) {
     int length = likely.length();
-    boolean same = length < remaining() && array[at] == length; // a varint of one byte
+    boolean same = length < end - at && array[at] == length; // a varint of one byte
     for (int i = length; same && i > 0; i--) {
       same = array[at + i] == likely.at(i - 1);
     }
@@ -250,6 +268,18 @@ public final class ByteReader {
   }
 
   private void require(int bytes) {
+    if (bytes > end - at) {
+      nextPiece(bytes);
+    }
+  }
+
+  private void nextPiece(int bytes) {
+    if (at == end && laterBytes > 0) {
+      array = pieces.get(++piece).array();
+      laterBytes -= array.length;
+      at = 0;
+      end = array.length;
+    }
     if (bytes > end - at) {
       throw new MalformedBytesException(
           "cut short: expected %d bytes at offset %d, but only %d are left"

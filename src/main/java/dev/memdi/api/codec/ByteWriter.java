@@ -27,13 +27,17 @@ public final class ByteWriter {
   /** Below half of G1's smallest region, so that a piece is an ordinary object. */
   private static final int PIECE = 256 << 10;
 
+  /** From this length on, a copy of a byte string costs more than a piece of its own. */
+  private static final int SHARED = 2 << 10;
+
   /** A large byte string is often followed by a few fields, which must not double the array. */
   private static final int SLACK = 1024;
 
   private byte[] buffer;
   private int size;
   private boolean divides;
-  private @Nullable List<ByteBuffer> earlier; // they come before the buffer
+  private @Nullable List<Bytes> earlier; // they come before the buffer
+  private long earlierSize;
 
   public ByteWriter() {
     this(64);
@@ -45,7 +49,7 @@ public final class ByteWriter {
 
   /**
    * Creates a writer that continues in a new array when one is large, and refers to large byte
-   * strings in place of a copy. Take its content only with {@link #toBytes}.
+   * strings in place of a copy. No number and no byte string lies in two pieces.
    */
   public static ByteWriter inPieces(int capacity) {
     ByteWriter out = new ByteWriter(capacity);
@@ -62,20 +66,30 @@ public final class ByteWriter {
   public List<ByteBuffer> pieces() {
     List<ByteBuffer> all = new ArrayList<>();
     if (earlier != null) {
-      earlier.forEach(piece -> all.add(piece.duplicate()));
+      earlier.forEach(piece -> all.add(ByteBuffer.wrap(piece.array())));
     }
     all.add(ByteBuffer.wrap(buffer, 0, size));
     return all;
   }
 
-  /** The size of all {@link #pieces}. */
-  long totalSize() {
-    return size + (earlier == null ? 0 : earlier.stream().mapToLong(ByteBuffer::remaining).sum());
+  /** Empties the writer, and returns its pieces. The first is a copy, and none is empty. */
+  List<Bytes> takePieces() {
+    List<Bytes> all = earlier == null ? List.of(toBytes()) : size == 0 ? earlier : endPiece();
+    earlier = null;
+    earlierSize = 0;
+    size = 0;
+    return all;
   }
 
-  private List<ByteBuffer> endPiece() {
+  /** The size of all {@link #pieces}. */
+  long totalSize() {
+    return earlierSize + size;
+  }
+
+  private List<Bytes> endPiece() {
     earlier = earlier == null ? new ArrayList<>() : earlier;
-    earlier.add(ByteBuffer.wrap(Arrays.copyOf(buffer, size)));
+    earlier.add(Bytes.copyOf(buffer, 0, size));
+    earlierSize += size;
     size = 0;
     return earlier;
   }
@@ -131,15 +145,6 @@ public final class ByteWriter {
     size += Integer.BYTES;
   }
 
-  /** Overwrites eight bytes that are already written. */
-  public void setLong(int offset, long value) {
-    if (offset < 0 || offset > size - Long.BYTES) {
-      throw new IndexOutOfBoundsException(
-          "can't overwrite 8 bytes at offset " + offset + " of " + size);
-    }
-    LONG.set(buffer, offset, value);
-  }
-
   /** Writes an unsigned LEB128 varint: 0 to 127 take one byte, negative numbers ten. */
   public void putVarint(long value) {
     reserve(MAX_VARINT);
@@ -158,8 +163,9 @@ public final class ByteWriter {
 
   public void putBytes(Bytes bytes) {
     putVarint(bytes.length());
-    if (bytes.length() >= PIECE / 4 && divides) {
-      endPiece().add(ByteBuffer.wrap(bytes.array()));
+    if (bytes.length() >= SHARED && divides) {
+      endPiece().add(bytes);
+      earlierSize += bytes.length();
     } else {
       putRaw(bytes.array(), 0, bytes.length());
     }

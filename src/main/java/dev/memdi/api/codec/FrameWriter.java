@@ -1,5 +1,6 @@
 package dev.memdi.api.codec;
 
+import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -28,6 +29,15 @@ public final class FrameWriter {
     head.putVarint(bytes.length());
     bulk.add(bytes);
     bulkBytes += bytes.length();
+  }
+
+  /** Adds the bytes of a burst like one byte string. */
+  public void putBulk(Burst burst) {
+    head.putVarint(burst.size());
+    for (int i = 0; i < burst.parts().size(); i++) {
+      bulk.add(burst.parts().get(i));
+    }
+    bulkBytes += burst.size();
   }
 
   /** The size of the frame if it were written now. */

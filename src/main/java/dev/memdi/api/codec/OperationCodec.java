@@ -70,8 +70,7 @@ public final class OperationCodec {
       }
       case SetRun run -> {
         out.putByte(SET_RUN);
-        out.putVarint(run.sizeInBytes());
-        out.putRaw(run.array(), run.start(), run.sizeInBytes());
+        out.putBytes(run.bytes());
       }
       case Batch batch -> {
         out.putByte(BATCH);

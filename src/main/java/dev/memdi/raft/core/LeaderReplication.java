@@ -37,7 +37,7 @@ final class LeaderReplication {
     List<Burst> gathered = new ArrayList<>();
     long bytes = 0;
     for (Burst burst : bursts) {
-      int size = burst.bytes().length();
+      int size = burst.size();
       if (!gathered.isEmpty() && bytes + size > s.parameters.batchBytes()) {
         appendEntry(s, new Payload.Commands(gathered));
         gathered = new ArrayList<>();

@@ -87,7 +87,7 @@ final class EntryCodec {
 
   static void writeBurst(Burst burst, FrameWriter out) {
     out.head().putVarint(burst.count());
-    out.putBulk(burst.bytes());
+    out.putBulk(burst);
   }
 
   static Burst readBurst(FrameReader in) {

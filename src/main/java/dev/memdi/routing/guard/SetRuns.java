@@ -32,7 +32,6 @@ public final class SetRuns {
 
   private final Executor loop;
   private final long fullBytes;
-  private final List<SetRun.Builder> builders = new ArrayList<>(); // by shard
   private @Nullable Group open;
 
   /**
@@ -100,9 +99,6 @@ public final class SetRuns {
       this.ack = ack;
       this.timeout = timeout;
       this.runs = new Run[router.shards()];
-      while (builders.size() < runs.length) {
-        builders.add(new SetRun.Builder());
-      }
     }
 
     @SuppressWarnings("ReferenceEquality") // a generation has one router
@@ -114,11 +110,10 @@ public final class SetRuns {
     @SuppressWarnings("ReferenceEquality") // pipelines are compared by identity
     int add(
         Bytes prefix, PlainSets sets, BooleanSupplier givesUp, Consumer<List<Outcome>> whenDone) {
-      Pipeline pipeline = new Pipeline(sets, runs, givesUp, whenDone);
+      Pipeline pipeline = new Pipeline(prefix, sets, runs, givesUp, whenDone);
       int largest = 0;
       for (int i = 0; i < sets.count(); i++) {
         int shard = pipeline.shardOf(i);
-        SetRun.Builder builder = builders.get(shard);
         Run run = runs[shard];
         if (run == null) {
           run = new Run(this, shard, 0);
@@ -126,18 +121,15 @@ public final class SetRuns {
         }
         if (run.pipelines.isEmpty() || run.pipelines.getLast() != pipeline) {
           run.pipelines.add(pipeline);
-          builder.beginWrite();
+          run.firstSets.add(i);
           pipeline.missing++;
+        } else {
+          pipeline.nexts[run.lastSet] = i;
         }
+        run.lastSet = i;
         pipeline.places[i] = run.sets++;
-        builder.add(
-            prefix,
-            sets.array(),
-            sets.nameAt(i),
-            sets.nameLength(i),
-            sets.valueAt(i),
-            sets.valueLength(i));
-        largest = Math.max(largest, builder.sizeInBytes());
+        run.bytes += SetRun.sizeOf(prefix.length() + sets.nameLength(i), sets.valueLength(i));
+        largest = Math.max(largest, run.bytes);
       }
       return largest;
     }
@@ -146,7 +138,7 @@ public final class SetRuns {
       for (int shard = 0; shard < runs.length; shard++) {
         Run run = runs[shard];
         if (run != null) {
-          run.submit(builders.get(shard).build());
+          run.submit(run.build());
         }
       }
     }
@@ -157,13 +149,26 @@ public final class SetRuns {
     final int shard;
     final int firstPlace; // above 0 in a part of a run that was split
     final List<Pipeline> pipelines = new ArrayList<>();
+    final List<Integer> firstSets = new ArrayList<>(); // of each of these, in this run
+    int lastSet; // of the last of them
     int sets;
+    int bytes;
     @Nullable Outcome outcome;
 
     Run(Group group, int shard, int firstPlace) {
       this.group = group;
       this.shard = shard;
       this.firstPlace = firstPlace;
+    }
+
+    /** Copies its sets from the input into the array that the log will keep. */
+    SetRun build() {
+      SetRun.Builder builder = new SetRun.Builder(bytes);
+      for (int i = 0; i < pipelines.size(); i++) {
+        builder.beginWrite();
+        pipelines.get(i).addTo(builder, firstSets.get(i));
+      }
+      return builder.build();
     }
 
     void submit(SetRun run) {
@@ -223,15 +228,18 @@ public final class SetRuns {
   }
 
   private static final class Pipeline {
+    final Bytes prefix;
     final PlainSets sets;
     final BooleanSupplier givesUp;
     final Consumer<List<Outcome>> whenDone;
     final int[] places; // of each set in its run
+    final int[] nexts; // by set, the next one of its shard, or 0
     @Nullable Run[] runs; // by shard; shared with the group until a run is split
     int missing; // runs without an outcome
     boolean allDone = true;
 
     Pipeline(
+        Bytes prefix,
         PlainSets sets,
         @Nullable Run[] runs,
         BooleanSupplier givesUp,
@@ -240,7 +248,23 @@ public final class SetRuns {
       this.sets = sets;
       this.runs = runs;
       this.whenDone = whenDone;
+      this.prefix = prefix;
       this.places = new int[sets.count()];
+      this.nexts = new int[sets.count()];
+    }
+
+    void addTo(SetRun.Builder run, int first) {
+      int i = first;
+      do {
+        run.add(
+            prefix,
+            sets.array(),
+            sets.nameAt(i),
+            sets.nameLength(i),
+            sets.valueAt(i),
+            sets.valueLength(i));
+        i = nexts[i];
+      } while (i > 0);
     }
 
     int shardOf(int set) {

@@ -32,7 +32,7 @@ public final class HeldWrites {
   public void add(LoggedCommand.Client write, ActorRef<Answers> requester) {
     if (bytes < MAX_BYTES) {
       Burst burst = BurstEncoder.again(List.of(write));
-      bytes += burst.bytes().length();
+      bytes += burst.size();
       held.put(new HeldNumber(write.incarnation(), write.sequence()), new Held(burst, requester));
     }
   }

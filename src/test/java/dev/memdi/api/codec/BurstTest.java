@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
 import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
@@ -59,6 +60,44 @@ class BurstTest {
       assertThat(burst.bytes().length()).isEqualTo(size);
       assertThat(burst.count()).isEqualTo(writes.size());
       assertThat(commandsOf(burst)).isEqualTo(expected);
+    }
+  }
+
+  @Property(tries = 40)
+  void burstInPartsHasTheBytesOfOneArrayAndSharesItsLargeValues(
+      @ForAll long seed, @ForAll boolean whole, @ForAll Operation.Write other) {
+    Random random = new Random(seed);
+    WriteBounds bounds = new WriteBounds(5, 6, 7, Room.FREE);
+    BurstEncoder encoder = new BurstEncoder(1, bounds);
+    if (whole) {
+      encoder.markWhole();
+    }
+    List<Operation.Write> writes = new ArrayList<>();
+    int longest = random.nextBoolean() ? 2047 : 4096; // many small values fill a part too
+    for (int i = random.nextInt(400); i >= 0; i--) {
+      byte[] value = new byte[random.nextInt(longest)];
+      random.nextBytes(value);
+      writes.add(random.nextInt(9) == 0 ? other : Operation.Set.of(KEY, Bytes.wrap(value)));
+      encoder.add(writes.size(), writes.getLast(), 1 << 20);
+    }
+
+    Burst burst = BurstEncoder.nearlyFull(BurstEncoder.without(Room.FULL, encoder.build(3)));
+
+    Burst joined = new Burst(burst.count(), burst.bytes());
+    assertThat(joined).isEqualTo(burst).hasSameHashCodeAs(burst);
+    assertThat(BurstDecoder.lastAllowance(burst)).isEqualTo(whole ? 1 << 20 : 0);
+    BurstDecoder inParts = new BurstDecoder(burst);
+    BurstDecoder inOne = new BurstDecoder(joined);
+    for (Operation.Write write : writes) {
+      assertThat(inParts.remainingBytes()).isEqualTo(inOne.remainingBytes());
+      LoggedCommand.Client client = (LoggedCommand.Client) inParts.next();
+      assertThat(client).isEqualTo(inOne.next());
+      assertThat(client.write()).isEqualTo(write);
+      assertThat(client.floor()).isEqualTo(3);
+      assertThat(client.bounds()).isEqualTo(new WriteBounds(5, 6, 7, Room.FULL, true));
+      if (write instanceof Operation.Set set && set.value().length() >= 2048) {
+        assertThat(((Operation.Set) client.write()).value().array()).isSameAs(set.value().array());
+      }
     }
   }
 

@@ -36,6 +36,7 @@ class RequestCostTest {
 
   private static final int REQUESTS = 101;
   private static final String VALUE = "v".repeat(200);
+  private static final String LARGE = "v".repeat(100_000);
   private static final String LIMITER =
       "local n = redis.call('incr', KEYS[1])"
           + " if n == 1 then redis.call('expire', KEYS[1], 600) end return n";
@@ -48,6 +49,9 @@ class RequestCostTest {
   private static final List<Ceiling> CEILINGS =
       List.of(
           new Ceiling("SET", List.of(List.of("SET", "key", VALUE, "EX", "600")), 44_000, 25),
+          new Ceiling("a large SET", List.of(List.of("SET", "large", LARGE, "EX", "600")), 1, 30),
+          new Ceiling("a large HSET", List.of(List.of("HSET", "hash", "field", LARGE)), 1, 30),
+          new Ceiling("a large RPUSH", List.of(List.of("RPUSH", "list", LARGE)), 1, 30),
           new Ceiling("GET", List.of(List.of("GET", "key")), 1_700, 0),
           new Ceiling("MGET", List.of(List.of("MGET", "key", "key", "key", "none")), 3_800, 0),
           new Ceiling(

@@ -15,6 +15,9 @@ final class InputBuffer {
 
   private static final int SLACK = 1024;
 
+  /** More input usually follows a read of this size, and sets wait for it unparsed. */
+  private static final int FULL_READ = 64 << 10;
+
   byte[] array = NONE;
   int from;
   int to;
@@ -32,7 +35,7 @@ final class InputBuffer {
   void append(ByteBuf more) {
     int length = more.readableBytes();
     if (isEmpty()) {
-      array = new byte[length];
+      array = new byte[lent && length == FULL_READ ? 2 * length : length];
       lent = false;
       from = 0;
       to = 0;
@@ -45,12 +48,12 @@ final class InputBuffer {
 
   /**
    * Moves the bytes to the start if half of the array is free; otherwise to an array that is larger
-   * than needed: by as much again, and by a quarter once that would waste megabytes.
+   * than needed: by as much as it keeps, and by a quarter once that would waste megabytes.
    */
   private void makeSpace(int length) {
     int kept = length();
     long needed = (long) kept + length;
-    long spare = Math.max(Math.min(needed, 4 << 20), needed / 4);
+    long spare = Math.max(Math.min(kept, 4 << 20), kept / 4);
     byte[] target =
         !lent && needed <= array.length / 2
             ? array

@@ -2,18 +2,21 @@ package dev.memdi.edge.resp.protocol;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.command.Arguments;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Incremental parser for requests: arrays of bulk strings, or inline requests, as typed in telnet.
- * It allocates memory only for bytes that have arrived, not for announced lengths. It skips a
- * request that is over a limit, so that the client gets an error and can continue.
+ * It allocates memory in proportion to bytes that have arrived, not for announced lengths. It skips
+ * a request that is over a limit, so that the client gets an error and can continue.
  *
  * <pre>
  *   *3\r\n $3\r\n SET\r\n $1\r\n k\r\n $1\r\n v\r\n          array of bulk strings
@@ -24,7 +27,12 @@ final class RequestParser {
   private static final int MAX_LINE = 64 * 1024;
 
   /** A longer argument is gathered in an array of its own, which saves copies of it. */
-  private static final int LARGE_ARGUMENT = 128 << 10;
+  static final int LARGE_ARGUMENT = 16 << 10;
+
+  /** Behind a large argument, input is parsed in steps that double from one size to the other. */
+  private static final int FIRST_STEP = 128;
+
+  private static final int LAST_STEP = 4 << 10;
 
   /** The memory of an argument beside its bytes, as the size of an operation counts it. */
   private static final int ARGUMENT_BYTES = 48;
@@ -54,6 +62,7 @@ final class RequestParser {
   private final IntSupplier longestBulk;
   private final long longestRequest;
   private final BooleanSupplier isUnauthenticated;
+  private final IntPredicate hasRoom;
 
   private Bytes lastName = Bytes.EMPTY;
   private List<Bytes> arguments = List.of();
@@ -61,6 +70,8 @@ final class RequestParser {
   private int bulk = NONE; // length of the current argument
   private byte[] large = NO_BYTES; // the start of that argument, if it is large
   private int gathered; // of that argument
+  private int longestGathered; // of all earlier arguments
+  private int step = Integer.MAX_VALUE;
   private long weight;
   private @Nullable String error; // why the current request is skipped
   private int searched; // bytes already searched for the end of a line
@@ -69,8 +80,14 @@ final class RequestParser {
    * @param longestBulk the longest argument, in bytes
    * @param longestRequest the maximum number of bytes that all arguments of a request may have
    * @param isUnauthenticated whether the client still has to authenticate
+   * @param hasRoom whether an argument of that length may get its memory before it has arrived
    */
-  RequestParser(IntSupplier longestBulk, long longestRequest, BooleanSupplier isUnauthenticated) {
+  RequestParser(
+      IntSupplier longestBulk,
+      long longestRequest,
+      BooleanSupplier isUnauthenticated,
+      IntPredicate hasRoom) {
+    this.hasRoom = hasRoom;
     this.longestBulk = longestBulk;
     this.longestRequest = longestRequest;
     this.isUnauthenticated = isUnauthenticated;
@@ -83,21 +100,22 @@ final class RequestParser {
   }
 
   /**
-   * Takes a request in one pass if it is complete and valid, and has under 100 short arguments.
+   * Takes a request in one pass if it is complete and valid, and has under 1,000 short arguments.
    * Otherwise it takes nothing and returns null.
    */
   private @Nullable WireRequest takeWhole(InputBuffer in) {
     byte[] array = in.array;
     int at = in.from;
     int end = in.to;
-    if (end - at < 5 || array[at++] != '*') {
+    if (end - at < 6 || array[at++] != '*') {
       return null;
     }
     int count = 0;
-    for (int i = 0; i < 2 && array[at] >= '0' && array[at] <= '9'; i++) {
+    for (int i = 0; i < 3 && array[at] >= '0' && array[at] <= '9'; i++) {
       count = count * 10 + array[at++] - '0';
     }
     if (count == 0
+        || count > end - at
         || !isLineEnd(array, at)
         || (count > UNAUTHENTICATED_ARGUMENTS && isUnauthenticated.getAsBoolean())) {
       return null;
@@ -186,6 +204,11 @@ final class RequestParser {
   long parsed() {
     long arrived = bulk == NONE ? weight : weight - bulk + gathered;
     return error != null ? 0 : arrived + overhead();
+  }
+
+  /** The array of a large argument. It may be far larger than what {@link #parsed} has of it. */
+  int reserved() {
+    return large.length / 2 > gathered ? large.length : 0;
   }
 
   /** Like {@link #parsed}, with the whole announced length of the current argument. */
@@ -294,12 +317,13 @@ final class RequestParser {
       in.from += dropped;
       bulk -= dropped;
     } else if (bulk > LARGE_ARGUMENT) {
-      gather(in);
+      in.from += gather(Unpooled.wrappedBuffer(in.array, in.from, in.length()));
     }
     if (in.length() < bulk - gathered + 2L) {
       return false;
     }
     byte[] argument = gathered > 0 ? large : in.take(bulk);
+    longestGathered = Math.max(longestGathered, gathered);
     large = NO_BYTES;
     gathered = 0;
     if (in.array[in.from] != '\r' || in.array[in.from + 1] != '\n') {
@@ -315,20 +339,40 @@ final class RequestParser {
   }
 
   /**
-   * The array is at most twice as large as what has arrived, and has the argument's length at last.
+   * Moves the next bytes of {@code more} into a large argument, or else a few of them into {@code
+   * in}, to find the start of the next one. So these arguments are copied only once. Returns false
+   * if none is expected, and all of {@code more} belongs into {@code in}.
    */
-  private void gather(InputBuffer in) {
-    int more = Math.min(bulk - gathered, in.length());
+  boolean feed(ByteBuf more, InputBuffer in) {
+    if (bulk > LARGE_ARGUMENT && error == null && in.isEmpty()) {
+      var _ = gather(more);
+    }
+    if (step > LAST_STEP) {
+      return false;
+    }
+    in.append(more.readSlice(Math.min(step, more.readableBytes())));
+    step *= 2;
+    return true;
+  }
+
+  /**
+   * Returns the number of bytes that it has taken. The array has the argument's length at last. It
+   * is at most twice as large as what has arrived, or as an earlier argument of this client.
+   */
+  private int gather(ByteBuf from) {
+    int more = Math.min(bulk - gathered, from.readableBytes());
     if (gathered + more > large.length) {
+      boolean isUsual = bulk / 2 <= longestGathered && hasRoom.test(bulk);
       int capacity = bulk;
-      while (capacity > 1 && capacity / 2 >= gathered + more) {
+      while (!isUsual && capacity / 2 >= gathered + more) {
         capacity /= 2;
       }
       large = Arrays.copyOf(large, capacity);
     }
-    System.arraycopy(in.array, in.from, large, gathered, more);
-    in.from += more;
+    from.readBytes(large, gathered, more);
     gathered += more;
+    step = more > 0 ? FIRST_STEP : step;
+    return more;
   }
 
   /** The position of the next line feed; {@link #NONE} if it has not arrived. */

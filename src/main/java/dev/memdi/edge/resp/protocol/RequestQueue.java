@@ -128,7 +128,9 @@ public final class RequestQueue {
         new RequestParser(
             () -> Math.max(inForce.get().value(), inForce.get().key()),
             settings.limits().message(),
-            isUnauthenticated);
+            isUnauthenticated,
+            length ->
+                !guard.isNearlyFull() && account.child(Use.REQUESTS).fits(Intake.costOf(length)));
     this.maxWaiting = settings.node().resp().inFlightBytes();
     this.maxUnparsed = settings.limits().sessionPendingBytes();
     this.maxDeferred = Math.min(maxWaiting, maxUnparsed / 4);
@@ -159,7 +161,12 @@ public final class RequestQueue {
       backlogBytes += arrived;
       behind = true;
     } else {
-      unread.append(more);
+      while (!behind && protocolError == null && more.isReadable() && parser.feed(more, unread)) {
+        parse();
+      }
+      if (protocolError == null && more.isReadable()) {
+        unread.append(more);
+      }
     }
     if (behind) {
       countUnparsed();
@@ -236,7 +243,7 @@ public final class RequestQueue {
       announcedBytes = endOf(sets) - unread.from;
       listener.arrived(removed + announcedSets, sets);
     }
-    return sets != null && unread.length() - announcedBytes < SetScanner.TOO_LONG;
+    return sets != null;
   }
 
   private static int endOf(PlainSets sets) {
@@ -333,7 +340,8 @@ public final class RequestQueue {
   }
 
   private void countAll() {
-    long input = closed ? 0 : costOfInput(begun.getPlain());
+    long input =
+        closed ? 0 : costOfInput(begun.getPlain()) + MemoryAccount.sizeOf(parser.reserved());
     // Input behind one of the first requests is not anonymous yet, since that may be AUTH.
     boolean anonymous = oneByOne && (!pausing || anonymousRequests > OPENING_REQUESTS);
     intake.holds(taken + started + (anonymous ? 0 : input));

@@ -24,15 +24,12 @@ public final class SetScanner {
   /** The bits that turn the three letters in {@link #REST} to lower case. */
   private static final long LOWER_CASE = 0x202020L << 24;
 
-  private static final int MAX_DIGITS = 5;
-
-  /** The lowest length with more digits. */
-  static final int TOO_LONG = 100_000;
+  private static final int MAX_DIGITS = 6;
 
   private final byte[] array;
   private final int end;
   private int at;
-  private int length; // of the argument before that position
+  private int length; // of the last argument that was begun
 
   private SetScanner(byte[] array, int at, int end) {
     this.array = array;
@@ -55,7 +52,7 @@ public final class SetScanner {
 
   /**
    * The complete sets behind the skipped bytes of the input, at most {@code limit}. Null if another
-   * command follows that could share a batch with them.
+   * command or a large argument follows, which could share a batch with them.
    */
   static @Nullable PlainSets scan(InputBuffer in, int skipped, int limit, int expected) {
     SetScanner scanner = new SetScanner(in.array, in.from + skipped, in.to);
@@ -68,7 +65,9 @@ public final class SetScanner {
       int nameAt = scanner.argument();
       int nameLength = scanner.length;
       int valueAt = nameAt < 0 ? -1 : scanner.argument();
-      if (valueAt < 0) {
+      if (scanner.length > RequestParser.LARGE_ARGUMENT) {
+        return null;
+      } else if (valueAt < 0) {
         break;
       }
       sets.add(nameAt, nameLength, valueAt, scanner.length);
@@ -76,7 +75,7 @@ public final class SetScanner {
     return sets;
   }
 
-  /** Skips an argument and returns its position; -1 if it is incomplete, malformed or very long. */
+  /** Skips an argument and returns its position; -1 if it is incomplete, malformed or large. */
   private int argument() {
     if (at == end || array[at] != '$') {
       return -1;
@@ -87,13 +86,14 @@ public final class SetScanner {
     while (next < end && next - digits < MAX_DIGITS && array[next] >= '0' && array[next] <= '9') {
       number = number * 10 + array[next++] - '0';
     }
+    length = number;
     if (next == digits
+        || number > RequestParser.LARGE_ARGUMENT
         || end - next < number + 4
         || !RequestParser.isLineEnd(array, next)
         || !RequestParser.isLineEnd(array, next + 2 + number)) {
       return -1;
     }
-    length = number;
     at = next + number + 4;
     return next + 2;
   }

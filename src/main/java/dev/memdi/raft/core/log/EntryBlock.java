@@ -79,7 +79,7 @@ final class EntryBlock {
     int end = 0;
     for (int i = 0; i < bursts.size(); i++) {
       counts[i] = bursts.get(i).count();
-      end += bursts.get(i).bytes().length();
+      end += bursts.get(i).size();
       ends[i] = end;
     }
     byte[] all = new byte[end];

@@ -61,7 +61,7 @@ public sealed interface Payload {
       int size = 0;
       for (Burst burst : this.bursts) {
         writes += burst.count();
-        size += burst.bytes().length() + 8;
+        size += burst.size() + 8;
       }
       this.count = writes;
       this.bytes = size;

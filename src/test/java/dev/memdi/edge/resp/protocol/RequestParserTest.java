@@ -115,7 +115,8 @@ class RequestParserTest {
     ByteBuf whole = Unpooled.buffer();
     write(whole, "*1\r\n$" + argument.length + "\r\n");
     whole.writeBytes(argument);
-    RequestParser parser = new RequestParser(() -> argument.length, argument.length, () -> false);
+    RequestParser parser =
+        new RequestParser(() -> argument.length, argument.length, () -> false, _ -> true);
     InputBuffer there = new InputBuffer();
     while (whole.isReadable()) {
       there.append(whole.readSlice(Math.min(60_000, whole.readableBytes())));
@@ -160,7 +161,8 @@ class RequestParserTest {
         write(whole, "\r\n");
       }
     }
-    RequestParser parser = new RequestParser(() -> MAX_BULK, Long.MAX_VALUE, () -> false);
+    RequestParser parser =
+        new RequestParser(() -> MAX_BULK, Long.MAX_VALUE, () -> false, _ -> true);
     List<List<byte[]>> parsed = new ArrayList<>();
     InputBuffer there = new InputBuffer();
     while (whole.isReadable()) {
@@ -178,7 +180,7 @@ class RequestParserTest {
     ByteBuf in = Unpooled.buffer();
     write(in, List.of("", "*", "*3\r\n$", "\"").get(kind));
     in.writeBytes(bytes);
-    RequestParser parser = new RequestParser(() -> MAX_BULK, MAX_REQUEST, () -> false);
+    RequestParser parser = new RequestParser(() -> MAX_BULK, MAX_REQUEST, () -> false, _ -> true);
     InputBuffer there = new InputBuffer();
     there.append(in);
     int left = there.length();
@@ -220,7 +222,8 @@ class RequestParserTest {
   private static List<Object> meaning(String text, int piece, boolean stranger) {
     ByteBuf whole = Unpooled.buffer();
     write(whole, text);
-    RequestParser parser = new RequestParser(() -> MAX_BULK, 2 * MAX_BULK, () -> stranger);
+    RequestParser parser =
+        new RequestParser(() -> MAX_BULK, 2 * MAX_BULK, () -> stranger, _ -> true);
     InputBuffer there = new InputBuffer();
     List<Object> found = new ArrayList<>();
     try {
@@ -241,7 +244,7 @@ class RequestParserTest {
     write(in, text);
     InputBuffer there = new InputBuffer();
     there.append(in);
-    RequestParser parser = new RequestParser(() -> MAX_BULK, MAX_REQUEST, () -> false);
+    RequestParser parser = new RequestParser(() -> MAX_BULK, MAX_REQUEST, () -> false, _ -> true);
     List<List<String>> parsed = new ArrayList<>();
     for (WireRequest next = parser.next(there); next != null; next = parser.next(there)) {
       parsed.add(next.words().stream().map(Arguments::latin1).toList());

@@ -2,8 +2,10 @@ package dev.memdi.edge.resp.protocol;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.api.Bytes;
 import dev.memdi.config.Settings;
 import dev.memdi.memory.Accounts;
 import dev.memdi.memory.HeapGuard;
@@ -160,11 +162,11 @@ class RequestQueueTest {
 
   @Test
   void plainSetsCountUntilTheyHaveEnded() {
-    String set = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$50000\r\n" + "v".repeat(50_000) + "\r\n";
+    String set = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$10000\r\n" + "v".repeat(10_000) + "\r\n";
     RequestQueue usual = connection(Settings.from(ConfigFactory.load()), false);
-    usual.append(Unpooled.copiedBuffer(set, US_ASCII), true);
+    usual.append(Unpooled.copiedBuffer(set.repeat(5), US_ASCII), true);
 
-    usual.remove(Objects.requireNonNull(usual.plainSets(1)));
+    usual.remove(Objects.requireNonNull(usual.plainSets(5)));
     assertThat(held(Use.REQUESTS)).isGreaterThan(100_000);
 
     usual.executed(0);
@@ -183,6 +185,77 @@ class RequestQueueTest {
 
     large.executed(0);
     assertThat(held(Use.REQUESTS)).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  void largeArgumentsAmongOthersArriveInAnySplit(long seed) {
+    Random random = new Random(seed);
+    List<List<Bytes>> sent = new ArrayList<>();
+    ByteBuf input = Unpooled.buffer();
+    for (int i = 0; i < 60; i++) {
+      List<Bytes> words = new ArrayList<>(List.of(Bytes.utf8("SET")));
+      boolean many = random.nextInt(10) == 0;
+      for (int left = many ? random.nextInt(1200) : 2; left > 0; left--) {
+        int[] lengths = {9, 300, 16_383, 16_384 + random.nextInt(150_000)};
+        byte[] word = new byte[lengths[many ? 0 : random.nextInt(4)] + random.nextInt(3)];
+        random.nextBytes(word);
+        words.add(Bytes.wrap(word));
+      }
+      sent.add(words);
+      input.writeCharSequence("*" + words.size() + "\r\n", US_ASCII);
+      for (Bytes word : words) {
+        input.writeCharSequence("$" + word.length() + "\r\n", US_ASCII);
+        input.writeBytes(word.array()).writeByte('\r').writeByte('\n');
+      }
+    }
+    RequestQueue usual = ample(Accounts.ample());
+    List<List<Bytes>> taken = new ArrayList<>();
+
+    while (input.isReadable() || usual.hasRequest()) {
+      if (input.isReadable() && random.nextInt(10) > seed % 4) {
+        int size = 1 + random.nextInt(random.nextBoolean() ? 200 : 65_536);
+        usual.append(input.readSlice(Math.min(input.readableBytes(), size)), random.nextInt(9) > 0);
+      } else if (usual.hasRequest()) {
+        taken.add(usual.first().words());
+        usual.removeFirst();
+      }
+    }
+
+    assertThat(taken).isEqualTo(sent);
+  }
+
+  @Test
+  void announcedLengthTakesMemoryOnlyAfterASimilarArgumentAndWhileThereIsRoom() {
+    MemoryAccount ample = Accounts.ample();
+    RequestQueue usual = ample(ample);
+    String begun = "*1\r\n$100000\r\nv";
+    for (int round = 0; round < 3; round++) {
+      long others = round == 2 ? Accounts.fill(ample, Use.REQUESTS).bytes() : 0;
+      usual.append(Unpooled.copiedBuffer(begun, US_ASCII), true);
+      assertThat(ample.child(Use.REQUESTS).used() - others)
+          .isCloseTo(round == 1 ? 100_000 : 0, within(1000L));
+
+      usual.append(Unpooled.copiedBuffer("v".repeat(99_999) + "\r\n", US_ASCII), true);
+      usual.removeFirst();
+      usual.executed(0);
+    }
+  }
+
+  @Test
+  void nothingRunsBehindALargeArgumentThatIsTooLong() {
+    RequestQueue large = uploading();
+
+    large.append(Unpooled.copiedBuffer("v".repeat(40_002) + "\nPING".repeat(99), US_ASCII), true);
+
+    assertThat(large.protocolError()).isPresent();
+    assertThat(large.hasRequest()).isFalse();
+  }
+
+  private RequestQueue ample(MemoryAccount ample) {
+    Settings usual = Settings.from(ConfigFactory.load());
+    Intake intake = Accounts.connection(ample).intakeOf(resumes);
+    return new RequestQueue(usual, usual::limits, ample, intake, () -> false);
   }
 
   private static ByteBuf pings(int count) {
