@@ -26,9 +26,10 @@ final class KeyOrder {
 
   /** Up to eight bytes of a range, padded with zeros, as an unsigned number with their order. */
   static long word(byte[] bytes, int from, int end) {
-    if (from < end && end >= Long.BYTES) {
-      int at = Math.min(from, end - Long.BYTES);
-      return Long.reverseBytes((long) LONG.get(bytes, at)) << (Byte.SIZE * (from - at));
+    if (from < end && bytes.length >= Long.BYTES) {
+      int at = Math.min(from, bytes.length - Long.BYTES);
+      long all = Long.reverseBytes((long) LONG.get(bytes, at)) << (Byte.SIZE * (from - at));
+      return all & (-1L << (Byte.SIZE * Math.max(0, Long.BYTES - (end - from))));
     }
     long word = 0;
     for (int i = from; i < end; i++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class KeyOrderTest {
@@ -19,6 +20,20 @@ class KeyOrderTest {
 
         assertThat(Cell.headOfKey(key, from)).isEqualTo(expected);
         assertThat(Cell.head(cell, from)).isEqualTo(expected);
+      }
+    }
+  }
+
+  @Test
+  void wordHasOnlyTheBytesOfItsRange() {
+    for (int length = 0; length < 20; length++) {
+      byte[] key = new byte[length];
+      new Random(length).nextBytes(key);
+      for (int end = 0; end <= length; end++) {
+        ByteBuffer padded = ByteBuffer.allocate(32).put(key, 0, end);
+        for (int from = 0; from < 22; from++) {
+          assertThat(KeyOrder.word(key, from, end)).isEqualTo(padded.getLong(from));
+        }
       }
     }
   }
