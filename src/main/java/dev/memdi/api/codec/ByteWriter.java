@@ -227,7 +227,7 @@ public final class ByteWriter {
     if (needed > MAX_ARRAY) {
       throw new IllegalStateException("an array can't hold " + needed + " bytes");
     }
-    long doubled = Math.max(more < PIECE ? needed : needed + SLACK, 2L * buffer.length);
+    long doubled = Math.max(more < SHARED ? needed : needed + SLACK, 2L * buffer.length);
     buffer = Arrays.copyOf(buffer, (int) Math.min(doubled, MAX_ARRAY));
   }
 }
