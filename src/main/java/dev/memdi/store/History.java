@@ -47,7 +47,10 @@ final class History {
   /** The capacity of a history that keeps all changes, and whose values nobody reads. */
   static final long UNWATCHED = Long.MAX_VALUE;
 
-  /** Until a watch reads it, a history keeps a quarter of its capacity, or this if that is more. */
+  /**
+   * Until a watch reads it, a history keeps a quarter of its capacity, or this if that is more. It
+   * keeps only this of replaced long strings, since the collector copies each one that it keeps.
+   */
   private static final long BEFORE_WATCH = 4 << 20;
 
   private @Nullable IndexFeed feed;
@@ -175,6 +178,7 @@ final class History {
    * split.
    */
   void trim() {
+    strings.keepRemoved(watched ? Long.MAX_VALUE : BEFORE_WATCH);
     long kept = watched ? capacity : Math.min(capacity, Math.max(BEFORE_WATCH, capacity / 4));
     long dropped = Long.MIN_VALUE;
     while (ring.size() > 0) {

@@ -17,6 +17,9 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.ChangeDetail;
+import dev.memdi.table.MemoryTable;
+import dev.memdi.table.OrderedCells;
+import dev.memdi.table.Table;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +30,8 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cost of a change of a string follows the change. */
 class StringPiecesTest {
@@ -170,6 +175,48 @@ class StringPiecesTest {
                 .changes(Bytes.EMPTY, 1, 1000, ChangeDetail.KEYS_AND_CREATIONS)
                 .from())
         .isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void untilAWatchTheHistoryKeepsFewReplacedStringsButAllChanges(boolean watched) {
+    Table table = new MemoryTable();
+    History history = new History(128 << 20, 1, StoreRules.SOUND);
+    WriteExecutor writes = new WriteExecutor(StoreRules.SOUND, table, history);
+    OrderedCells cells = table.elements().cells();
+    if (watched) {
+      var _ = history.read(0, Bytes.EMPTY, 1, 0, 1, cells, ChangeDetail.VALUES);
+    }
+    List<Bytes> values = new ArrayList<>();
+    var bounds = new WriteBounds(1 << 30, 1 << 30, 1 << 30, WriteBounds.Room.FREE);
+    for (int index = 1; index <= 9; index++) {
+      values.add(Bytes.utf8("" + index).concat(Bytes.wrap(ones(1_000_000))));
+      var _ = writes.execute(Operation.Set.of(KEY, values.getLast()), bounds, index, 0);
+      history.trim();
+    }
+
+    int known = watched ? 9 : 5; // with the one in the table
+    assertThat(history.bytes()).isBetween((known - 1) * 1_000_000L, known * 1_000_000L);
+    assertThat(history.firstKnown(1)).isEqualTo(1);
+    Changes changes = history.read(0, Bytes.EMPTY, 1, 9, 1 << 30, cells, ChangeDetail.VALUES);
+    assertThat(changes.gap()).isEqualTo(!watched);
+    assertThat(changes.events().stream().map(event -> event.value().orElseThrow()))
+        .containsExactlyElementsOf(values.subList(9 - known, 9));
+  }
+
+  @Test
+  void aForgottenStringCausesAGapAlsoWithoutOtherStrings() {
+    Table table = new MemoryTable();
+    History history = new History(128 << 20, 1, StoreRules.SOUND);
+    WriteExecutor writes = new WriteExecutor(StoreRules.SOUND, table, history);
+    var bounds = new WriteBounds(1 << 30, 1 << 30, 1 << 30, WriteBounds.Room.FREE);
+    var _ = writes.execute(Operation.Set.of(KEY, Bytes.wrap(ones(5_000_000))), bounds, 1, 0);
+    var _ = writes.execute(Operation.Delete.of(KEY), bounds, 2, 0);
+    history.trim();
+
+    OrderedCells cells = table.elements().cells();
+    assertThat(history.read(0, Bytes.EMPTY, 1, 2, 1, cells, ChangeDetail.VALUES).from())
+        .isEqualTo(2);
   }
 
   @Test

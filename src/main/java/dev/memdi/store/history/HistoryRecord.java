@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class HistoryRecord {
-  /** Larger values cost less by reference, and are too few to burden the collector. */
-  static final int MAX_COPY = 4096;
+  /** Larger values are kept by reference, since they would leave much of a chunk unused. */
+  static final int MAX_COPY = 32 << 10;
 
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());

@@ -13,10 +13,12 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +56,8 @@ public final class StringHistory {
   }
 
   private final SequencedMap<Long, Trail> trails = new LinkedHashMap<>(); // by last revision
+  private final SequencedSet<Trail> removed = new LinkedHashSet<>(); // those that keep pieces
+  private long forgotten; // the last revision of a trail that was dropped before its changes
   private final Deque<Undo> undos = new ArrayDeque<>();
   private long undoBytes;
   private long keptBytes;
@@ -62,8 +66,9 @@ public final class StringHistory {
     return undoBytes + keptBytes + (long) OVERHEAD * trails.size();
   }
 
+  /** Whether no change in the history has a string in pieces. */
   public boolean isEmpty() {
-    return trails.isEmpty();
+    return trails.isEmpty() && forgotten == 0;
   }
 
   /** A key holds that string since that revision. */
@@ -71,7 +76,7 @@ public final class StringHistory {
     boolean fits = string.length() <= capacity;
     Trail trail = trails.get(string.number());
     if (trail == null || trail.kept != null || (trail.outgrown && fits)) {
-      keptBytes -= trail == null ? 0 : trail.keptBytes;
+      release(trail);
       trail = new Trail(revision, string.withLength(0));
     }
     trail.lastRevision = revision;
@@ -105,6 +110,24 @@ public final class StringHistory {
     trail.kept = kept;
     trail.keptBytes = kept.stream().mapToLong(piece -> BPlusTree.weight(piece.cell())).sum();
     keptBytes += trail.keptBytes;
+    removed.add(trail);
+  }
+
+  /** Forgets the strings that have left the table first, until the others take at most that. */
+  public void keepRemoved(long bytes) {
+    while (keptBytes > bytes) {
+      Trail oldest = removed.getFirst();
+      release(oldest);
+      trails.remove(oldest.known.number());
+      forgotten = Math.max(forgotten, oldest.lastRevision);
+    }
+  }
+
+  private void release(@Nullable Trail trail) {
+    if (trail != null && trail.kept != null) {
+      removed.remove(trail);
+      keptBytes -= trail.keptBytes;
+    }
   }
 
   /** Drops what only changes before that revision need. */
@@ -113,8 +136,9 @@ public final class StringHistory {
       undoBytes -= OVERHEAD + undos.removeFirst().bytes.length();
     }
     while (!trails.isEmpty() && trails.firstEntry().getValue().lastRevision < first) {
-      keptBytes -= trails.pollFirstEntry().getValue().keptBytes;
+      release(trails.pollFirstEntry().getValue());
     }
+    forgotten = forgotten < first ? 0 : forgotten;
   }
 
   /** Whether the value of a change can be restored. */
