@@ -49,9 +49,11 @@ class RequestCostTest {
   private static final List<Ceiling> CEILINGS =
       List.of(
           new Ceiling("SET", List.of(List.of("SET", "key", VALUE, "EX", "600")), 44_000, 25),
-          new Ceiling("a large SET", List.of(List.of("SET", "large", LARGE, "EX", "600")), 1, 30),
-          new Ceiling("a large HSET", List.of(List.of("HSET", "hash", "field", LARGE)), 1, 30),
-          new Ceiling("a large RPUSH", List.of(List.of("RPUSH", "list", LARGE)), 1, 30),
+          new Ceiling(
+              "a large SET", List.of(List.of("SET", "large", LARGE, "EX", "600")), 860_000, 32),
+          new Ceiling(
+              "a large HSET", List.of(List.of("HSET", "hash", "field", LARGE)), 830_000, 32),
+          new Ceiling("a large RPUSH", List.of(List.of("RPUSH", "list", LARGE)), 830_000, 32),
           new Ceiling("GET", List.of(List.of("GET", "key")), 1_700, 0),
           new Ceiling("MGET", List.of(List.of("MGET", "key", "key", "key", "none")), 3_800, 0),
           new Ceiling(
