@@ -16,7 +16,7 @@ import java.util.List;
  * </pre>
  */
 public final class FrameWriter {
-  private final ByteWriter head = ByteWriter.inPieces(256);
+  private final ByteWriter head = ByteWriter.inPieces(96);
   private final List<Bytes> bulk = new ArrayList<>();
   private long bulkBytes;
 
