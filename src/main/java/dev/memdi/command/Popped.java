@@ -56,7 +56,7 @@ public record Popped(CommandCall push, long deadline) {
     return nameOfPop(step) != null;
   }
 
-  static boolean isPop(Bytes name) {
+  public static boolean isPop(Bytes name) {
     return nameOfPop(name) != null;
   }
 

@@ -54,8 +54,8 @@ public final class BatchRoutes {
             fields.end();
             return sending
                 .submit(inDatabase(context.database(), atomically(operation, context)))
-                .thenApplyAsync(
-                    done -> many(resultKeys(operation), done), context.backend().executor());
+                .thenCompose(
+                    done -> context.backend().respond(done, it -> many(resultKeys(operation), it)));
           });
     };
   }

@@ -70,7 +70,7 @@ record CollectionRequest(
     }
     return read(new ElementQuery.Page(
             context.bytes("after").flatMap(CollectionRequest::nameIn), ScanRoutes.limit(context)))
-        .thenApplyAsync(done -> page(done, page), context.backend().executor());
+        .thenCompose(done -> context.backend().respond(done, it -> page(it, page)));
   }
 
   private static HttpResponse page(

@@ -11,6 +11,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
+import dev.memdi.command.Popped;
 import dev.memdi.edge.http.route.HttpBackend;
 import dev.memdi.edge.http.route.Json;
 import dev.memdi.edge.http.route.JsonFields;
@@ -24,7 +25,6 @@ import dev.memdi.routing.Pacing;
 import dev.memdi.routing.command.CommandSubmission;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -58,28 +58,31 @@ public final class CommandRoute {
       context.refuseHeaders("If-Match", "If-None-Match");
     }
     Conditions conditions = Conditions.of(context);
-    CompletableFuture<Boolean> sent = new CompletableFuture<>();
     return context
         .json()
         .thenApply(CommandRoute::words)
-        .thenCompose(
-            words -> conditions.submit(condition -> run(context, sending, words, condition, sent)))
-        .thenApplyAsync(
-            done -> {
-              ReplyValue reply = Responses.result(done, Result.Replied.class).value();
-              HttpResponse response =
-                  Responses.object(
-                      done.assurance(),
-                      json -> {
-                        json.writeFieldName("reply");
-                        write(json, reply);
-                      });
-              if (SizeEstimate.of(done.result()) <= SMALL) {
-                sent.completeOnTimeout(true, SENT_MILLIS, TimeUnit.MILLISECONDS);
-              }
-              return response;
-            },
-            context.backend().executor());
+        .thenCompose(words -> {
+          CompletableFuture<Boolean> sent = new CompletableFuture<>();
+          boolean isPop = Popped.isPop(words.getFirst());
+          return conditions
+              .submit(condition -> run(context, sending, words, condition, sent))
+              .thenCompose(done -> {
+                if (isPop && SizeEstimate.of(done.result()) <= SMALL) {
+                  sent.completeOnTimeout(true, SENT_MILLIS, TimeUnit.MILLISECONDS);
+                }
+                return context.backend().respond(done, CommandRoute::response);
+              });
+        });
+  }
+
+  private static HttpResponse response(Outcome.Done done) {
+    ReplyValue reply = Responses.result(done, Result.Replied.class).value();
+    return Responses.object(
+        done.assurance(),
+        json -> {
+          json.writeFieldName("reply");
+          write(json, reply);
+        });
   }
 
   private static List<Bytes> words(JsonFields fields) {
@@ -169,9 +172,8 @@ public final class CommandRoute {
       }
       case ReplyValue.Null _, ReplyValue.Blocked _ -> json.writeNull();
       case ReplyValue.Bulk(Bytes bytes) -> {
-        Optional<String> text = Utf8.text(bytes);
-        if (text.isPresent()) {
-          json.writeString(text.get());
+        if (Utf8.isText(bytes)) {
+          json.writeUTF8String(bytes.array(), 0, bytes.length());
         } else {
           json.writeStartObject();
           Json.writeBytes(json, "value", bytes);

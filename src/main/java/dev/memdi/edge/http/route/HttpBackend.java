@@ -1,13 +1,19 @@
 package dev.memdi.edge.http.route;
 
 import dev.memdi.access.Access;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.SizeEstimate;
 import dev.memdi.cluster.discovery.NodeRegistry;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.routing.ClientMemory;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
  * The services and settings that all routes share.
@@ -22,9 +28,18 @@ public record HttpBackend(
     ShutdownSignal ending,
     NodeRegistry registry,
     Supplier<List<String>> warnings) {
+  private static final int MAX_ON_LOOP = 32 << 10;
 
   /** For work that would block the thread that completes an operation. */
   public Executor executor() {
     return system.executionContext();
+  }
+
+  /** Makes a small response at once, since the change of threads would cost more than that. */
+  public CompletionStage<HttpResponse> respond(
+      Outcome.Done done, Function<Outcome.Done, HttpResponse> response) {
+    return SizeEstimate.of(done.result()) <= MAX_ON_LOOP
+        ? CompletableFuture.completedFuture(response.apply(done))
+        : CompletableFuture.supplyAsync(() -> response.apply(done), executor());
   }
 }

@@ -35,9 +35,6 @@ public final class Json {
   /** The tree of a smaller body can't take much memory. */
   private static final int MAX_UNCOUNTED_BYTES = 4096;
 
-  /** A string for a longer value would take three more copies. */
-  private static final int MAX_DECODED = 64 << 10;
-
   /** The parser's buffer, its builder, the string and its encoding, in sizes of the body. */
   private static final int COPIES_OF_WIDE_TEXT = 10;
 
@@ -95,10 +92,7 @@ public final class Json {
   }
 
   public static void writeBytes(JsonGenerator json, String name, Bytes bytes) throws IOException {
-    Optional<String> text = bytes.length() > MAX_DECODED ? Optional.empty() : Utf8.text(bytes);
-    if (text.isPresent()) {
-      json.writeStringField(name, text.get());
-    } else if (bytes.length() > MAX_DECODED && Utf8.isText(bytes)) {
+    if (Utf8.isText(bytes)) {
       json.writeFieldName(name);
       json.writeUTF8String(bytes.array(), 0, bytes.length());
     } else {
@@ -130,9 +124,8 @@ public final class Json {
     List<String> others = new ArrayList<>();
     json.writeArrayFieldStart(name);
     for (Bytes bytes : strings) {
-      Optional<String> text = Utf8.text(bytes);
-      if (text.isPresent()) {
-        json.writeString(text.get());
+      if (Utf8.isText(bytes)) {
+        json.writeUTF8String(bytes.array(), 0, bytes.length());
       } else {
         others.add(base64(bytes));
       }

@@ -1,11 +1,8 @@
 package dev.memdi.edge.http.route;
 
 import dev.memdi.api.Bytes;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.CoderResult;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
@@ -15,24 +12,12 @@ public final class Utf8 {
 
   /** Decodes {@code bytes}; empty if they are not valid UTF-8. */
   public static Optional<String> text(Bytes bytes) {
-    try {
-      return Optional.of(
-          StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes.array())).toString());
-    } catch (CharacterCodingException e) {
-      return Optional.empty();
-    }
+    return isText(bytes) ? Optional.of(bytes.utf8()) : Optional.empty();
   }
 
   /** Whether {@code bytes} are valid UTF-8. It makes no copy of them. */
-  static boolean isText(Bytes bytes) {
-    CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
-    ByteBuffer in = ByteBuffer.wrap(bytes.array());
-    CharBuffer out = CharBuffer.allocate(8192);
-    CoderResult result = CoderResult.OVERFLOW;
-    while (result.isOverflow()) {
-      result = decoder.decode(in, out.clear(), true);
-    }
-    return !result.isError();
+  public static boolean isText(Bytes bytes) {
+    return ByteBufUtil.isText(Unpooled.wrappedBuffer(bytes.array()), StandardCharsets.UTF_8);
   }
 
   /** Encodes {@code text}; empty if it has an unpaired surrogate. */
