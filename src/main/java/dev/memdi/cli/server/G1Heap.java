@@ -81,8 +81,7 @@ public final class G1Heap implements IdleHeap.Heap, MarkingPacer.Heap {
   /** An idle process wakes less and less often. */
   private void check(BooleanSupplier isReady) {
     IdleHeap idle = new IdleHeap(this);
-    MarkingPacer pacer =
-        new MarkingPacer(this, Runtime.getRuntime().maxMemory(), System.nanoTime());
+    MarkingPacer pacer = new MarkingPacer(this, System.nanoTime());
     growFastUntil(isReady); // the pacer then shrinks the heap, since it sees all of that growth
     long idleCheckedAt = System.nanoTime();
     long pause = PACING_INTERVAL.toNanos();

@@ -20,9 +20,6 @@ final class MarkingPacer {
 
   private static final long MAX_HEADROOM = 96 << 20;
 
-  /** A fuller heap saves little, and G1 marks it. A further cycle would cancel its collections. */
-  private static final double MAX_FILL = 0.7;
-
   /** The old generation of this process. */
   interface Heap {
     long oldBytes();
@@ -36,14 +33,12 @@ final class MarkingPacer {
   }
 
   private final Heap heap;
-  private final long maxBytes;
   private long liveBytes; // the least that was used since the last concurrent GC cycle
   private long markedAt;
   private long restsUntil;
 
-  MarkingPacer(Heap heap, long maxBytes, long nowNanos) {
+  MarkingPacer(Heap heap, long nowNanos) {
     this.heap = heap;
-    this.maxBytes = maxBytes;
     this.liveBytes = heap.oldBytes();
     this.markedAt = nowNanos;
     this.restsUntil = nowNanos;
@@ -53,9 +48,7 @@ final class MarkingPacer {
   void check(long nowNanos) {
     long used = heap.oldBytes();
     liveBytes = Math.min(liveBytes, used);
-    if (used - liveBytes > Math.max(MIN_GROWTH, liveBytes / 5)
-        && used < MAX_FILL * maxBytes
-        && nowNanos - restsUntil >= 0) {
+    if (used - liveBytes > Math.max(MIN_GROWTH, liveBytes / 5) && nowNanos - restsUntil >= 0) {
       restsUntil = nowNanos + (1 + REST) * heap.mark(maxFreePercent(used, nowNanos));
       markedAt = nowNanos;
       liveBytes = heap.oldBytes();

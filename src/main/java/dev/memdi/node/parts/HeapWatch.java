@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import javax.management.ListenerNotFoundException;
 import javax.management.Notification;
@@ -25,6 +26,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 /** Reports the JVM's heap to the {@link HeapGuard}, and to the receiver of large messages. */
 public final class HeapWatch implements NotificationListener {
   private static final Duration MIN_REST = Duration.ofMillis(500);
+  private static final Duration MAX_REST = Duration.ofSeconds(30);
+  private static final int MIXED_COLLECTIONS = 12;
 
   /** A collection takes CPU time, so the rest after it is this many times as long. */
   private static final int REST_FACTOR = 4;
@@ -36,21 +39,20 @@ public final class HeapWatch implements NotificationListener {
           .filter(pool -> pool.getType() == MemoryType.HEAP)
           .toList();
   private final AtomicBoolean collecting = new AtomicBoolean();
-  private final CollectorsChance chance;
+  private final AtomicLong collections = new AtomicLong(MIXED_COLLECTIONS); // since its own last
   private volatile long restsUntil;
 
   private HeapWatch(HeapGuard guard, Clock clock) {
     this.guard = guard;
     this.clock = clock;
     this.restsUntil = clock.nanos();
-    this.chance = new CollectorsChance(restsUntil);
   }
 
   /** Watches until the actor system has stopped. */
   public static void start(ActorSystem<?> system, HeapGuard guard, Clock clock) {
     HeapWatch watch = new HeapWatch(guard, clock);
     boolean concurrent = collectsConcurrently();
-    guard.start(clock::nanos, concurrent ? watch::collectUnlessEarly : () -> {});
+    guard.start(clock::nanos, concurrent ? watch::collectUnlessRecent : () -> {});
     if (concurrent) { // else garbage would delay each large message
       Transfers.of(system).receiveIf(watch::hasMemoryForCopies);
     }
@@ -88,12 +90,11 @@ public final class HeapWatch implements NotificationListener {
         (complete ? pools.stream() : outsideEden())
             .mapToLong(it -> used(after, it.getName()))
             .sum();
+    collections.incrementAndGet();
     long max = Runtime.getRuntime().maxMemory();
     if (used == 0) {
       return; // the pauses of ZGC and Shenandoah report nothing
-    }
-    chance.collected(used > HeapGuard.NEARLY_FULL * max, clock.nanos());
-    if (complete) {
+    } else if (complete) {
       guard.collected(used, max, true);
     } else {
       guard.bounded(used, max);
@@ -123,8 +124,12 @@ public final class HeapWatch implements NotificationListener {
     return fits;
   }
 
-  private void collectUnlessEarly() {
-    if (chance.isOver(clock.nanos())) {
+  /**
+   * G1 frees scattered garbage in the collections after a concurrent GC cycle. A new one cancels
+   * these.
+   */
+  private void collectUnlessRecent() {
+    if (collections.get() >= MIXED_COLLECTIONS || clock.nanos() - restsUntil > MAX_REST.toNanos()) {
       collectSoon();
     }
   }
@@ -139,7 +144,7 @@ public final class HeapWatch implements NotificationListener {
     long begun = clock.nanos();
     System.gc();
     long ended = clock.nanos();
-    chance.renew(ended);
+    collections.set(0);
     guard.collected(usedNow(), Runtime.getRuntime().maxMemory(), false);
     restsUntil = ended + Math.max(MIN_REST.toNanos(), REST_FACTOR * (ended - begun));
     collecting.set(false);

@@ -29,7 +29,6 @@ final class MarkingPacerTest {
               return MARKING_NANOS;
             }
           },
-          8000L << 20,
           now);
 
   @Test
@@ -44,13 +43,6 @@ final class MarkingPacerTest {
     use(1100, 1300, 1500, 1600, 1800, 1900, 2000);
 
     assertThat(markedAt).containsExactly(1300L, 1600L, 2000L);
-  }
-
-  @Test
-  void nearlyFullHeapIsLeftToTheCollector() {
-    use(5000, 6500, 7000);
-
-    assertThat(markedAt).containsExactly(5000L);
   }
 
   @Test
