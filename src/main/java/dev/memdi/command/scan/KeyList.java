@@ -23,8 +23,8 @@ public final class KeyList {
     return keys.addBulk(key.array(), 0, key.length()) && fits();
   }
 
-  void addAll(List<ReplyValue> items) {
-    keys.addFrom(items, 0, 1);
+  boolean addAll(List<ReplyValue> items) {
+    return keys.addFrom(items, 0, 1).estimate() <= limit;
   }
 
   public boolean fits() {

@@ -43,8 +43,10 @@ final class ScanRun implements Runnable {
         after,
         Math.min(left, ScanPages.size(pages.largestPage(), slices)),
         slice -> {
-          found.addAll(slice.matches);
-          if (slice.last.isEmpty() || slice.examined >= left || !found.fits()) {
+          boolean ends = slice.last.isEmpty() || slice.examined >= left;
+          if (ends && found.size() == 0) {
+            pages.reply(reply(ReplyValue.array(slice.matches), slice.last));
+          } else if (!found.addAll(slice.matches) || ends) {
             pages.reply(reply(found.reply(), slice.last));
           } else {
             found.whenPaid(

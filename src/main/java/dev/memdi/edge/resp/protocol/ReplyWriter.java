@@ -267,6 +267,8 @@ public final class ReplyWriter {
     ReplyValue item = items.get(i);
     if (item instanceof ReplyValue.Bulk(Bytes bytes)) { // the switch is too large to be inlined
       bulk(bytes);
+    } else if (item instanceof ReplyValue.Aggregate(var shape, var inner)) {
+      aggregate(shape, inner);
     } else {
       value(item);
     }
