@@ -1,14 +1,15 @@
 #!/usr/bin/env python3
 """The CPU time of the main operations on each way into a node, as a ratio to the Redis protocol's.
 
-    bench/ways.py [--only REGEX] [--rounds 3] [--turn 0.15] [--warm 2] [--out FILE]
+    bench/ways.py [--only REGEX] [--rounds 3] [--turn 0.2] [--warm 4] [--out FILE]
 
 One client sends one request at a time to one node. The first column is the Redis protocol with a keyspace in memory,
 in microseconds. The others are ratios to it, from the round with the median ratio. CPU time is that of the node without
 its compilers; for an embedded node it includes the caller. RocksDB's log is written without waiting for an fsync.
 
-JSON and search are compared with the plain command that moves as many bytes. --only matches "ROW, COLUMN".
-It needs a built checkout and Linux, and takes about five minutes.
+Each case is first warmed until the compilers have little to do. JSON and search are compared with the plain command
+that moves as many bytes. --only matches "ROW, COLUMN".
+It needs a built checkout and Linux, and takes about ten minutes.
 """
 import argparse, json, os, re, subprocess, tempfile, time
 
@@ -75,7 +76,7 @@ class Clients:
     """bench/peers/Ways.java, which stays up. The embedded node runs in it."""
 
     def __init__(self, node, folder):
-        self.node, self.rates = node, {}
+        self.node, self.rates, self.is_warm = node, {}, False
         settings = ["cluster.expect=1", "cluster.replicas=1", "cluster.host=127.0.0.1", "cluster.port=26691",
                     "node.http.enabled=off", "log.level=WARN"]
         self.process = subprocess.Popen(
@@ -100,9 +101,11 @@ class Clients:
         count = max(20, round(seconds * self.rates.get((way, commands), 0)))
         costs = Costs([(self.process if way[0] == "embedded" else self.node.process).pid])
         self.send(way, commands[0], count)
-        used = costs.since(count)[0]["cpu_us"]
-        self.rates[way, commands] = 1e6 / used
-        return used
+        found, threads = costs.since(count)
+        self.rates[way, commands] = 1e6 / found["cpu_us"]
+        compiling = sum(thread["cpu_us"] for name, thread in threads.items() if "Compiler" in name)
+        self.is_warm = compiling < found["cpu_us"] / 5
+        return found["cpu_us"]
 
 
 def comparisons():
@@ -121,8 +124,10 @@ def measure(clients, chosen, args):
         clients.turn(*side, 0)
     for number, side in enumerate(sides):
         print("\rwarming up: %d of %d" % (number + 1, len(sides)), end="", flush=True)
-        for _ in range(3):
-            clients.turn(*side, args.warm / 3)
+        for done in range(round(args.warm / args.turn)):
+            clients.turn(*side, args.turn)
+            if done >= 2 and clients.is_warm:
+                break
     rounds = []
     for number in range(args.rounds):
         print("\nround %d" % (number + 1), end="", flush=True)
@@ -138,8 +143,8 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--only", default="", metavar="REGEX")
     parser.add_argument("--rounds", type=int, default=3)
-    parser.add_argument("--turn", type=float, default=0.15, help="CPU seconds of each turn")
-    parser.add_argument("--warm", type=float, default=2, help="CPU seconds of each case before the first round")
+    parser.add_argument("--turn", type=float, default=0.2, help="CPU seconds of each turn")
+    parser.add_argument("--warm", type=float, default=4, help="the most CPU seconds that warm a case")
     parser.add_argument("--out", metavar="FILE")
     args = parser.parse_args()
     chosen = [each for each in comparisons() if re.search(args.only, "%s, %s" % each[:2])]
