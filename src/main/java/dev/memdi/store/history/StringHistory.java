@@ -126,6 +126,7 @@ public final class StringHistory {
   private void release(@Nullable Trail trail) {
     if (trail != null && trail.kept != null) {
       removed.remove(trail);
+      trail.kept = null; // dead entries of the map may be old, and lead the collector to it
       keptBytes -= trail.keptBytes;
     }
   }
