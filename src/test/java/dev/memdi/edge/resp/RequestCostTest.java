@@ -9,6 +9,7 @@ import dev.memdi.testing.SharedClusters;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import org.assertj.core.api.SoftAssertions;
@@ -50,12 +51,15 @@ class RequestCostTest {
       List.of(
           new Ceiling("SET", List.of(List.of("SET", "key", VALUE, "EX", "600")), 44_000, 25),
           new Ceiling(
-              "a large SET", List.of(List.of("SET", "large", LARGE, "EX", "600")), 860_000, 32),
+              "a large SET", List.of(List.of("SET", "large", LARGE, "EX", "600")), 824_000, 32),
           new Ceiling(
-              "a large HSET", List.of(List.of("HSET", "hash", "field", LARGE)), 830_000, 32),
-          new Ceiling("a large RPUSH", List.of(List.of("RPUSH", "list", LARGE)), 830_000, 32),
-          new Ceiling("GET", List.of(List.of("GET", "key")), 1_700, 0),
-          new Ceiling("MGET", List.of(List.of("MGET", "key", "key", "key", "none")), 3_800, 0),
+              "a large HSET", List.of(List.of("HSET", "hash", "field", LARGE)), 786_000, 32),
+          new Ceiling("a large RPUSH", List.of(List.of("RPUSH", "list", LARGE)), 786_000, 32),
+          new Ceiling("100 INCRs", pipeline("INCR", "count"), 210_000, 27),
+          new Ceiling("100 HSETs", pipeline("HSET", "small", "field", "value"), 338_000, 27),
+          new Ceiling("100 HGETs", pipeline("HGET", "small", "field"), 130_000, 0),
+          new Ceiling("GET", List.of(List.of("GET", "key")), 1_640, 0),
+          new Ceiling("MGET", List.of(List.of("MGET", "key", "key", "key", "none")), 3_750, 0),
           new Ceiling(
               "a limiter's script", List.of(List.of("EVAL", LIMITER, "1", "rate")), 76_000, 32),
           new Ceiling(
@@ -68,6 +72,10 @@ class RequestCostTest {
                   List.of("EXEC")),
               58_000,
               25));
+
+  private static List<List<String>> pipeline(String... words) {
+    return Collections.nCopies(100, List.of(words));
+  }
 
   @Test
   void requestsStayBelowTheirCeilings(@TempDir Path data) {
