@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
 @SharesClusters
 class ResetConnectionsTest {
   private static final String INCR = "INCR reset:count\r\n";
+  private static final String ENDS_BATCH = "CLIENT READ linearizable\r\n";
   private static final int MANY = 1000;
 
   /** Gets the submission of the next write in place of the router. */
@@ -116,7 +117,7 @@ class ResetConnectionsTest {
   private Runnable resetBehind(String first) {
     assumeTrue(Epoll.isAvailable(), "only epoll reports a reset while the node does not read");
     NEXT.set(held::complete);
-    client.write(first + "SELECT 0\r\n" + INCR.repeat(MANY));
+    client.write(first + ENDS_BATCH + INCR.repeat(MANY));
     Runnable write = held.join();
     client.leave(true);
     Await.that("the node has read all", () -> requests.used() >= (long) MANY * INCR.length());
@@ -177,7 +178,7 @@ class ResetConnectionsTest {
     try (var leaving =
         new RawRespClient(RespNode.serve(system, node, "", routers, FixedAccess.OPEN))) {
       NEXT.set(held::complete);
-      leaving.write((INCR + "SELECT 0\r\n").repeat(100));
+      leaving.write((INCR + ENDS_BATCH).repeat(100));
       Runnable write = held.join();
       leaving.leave(true);
       system.terminate();
