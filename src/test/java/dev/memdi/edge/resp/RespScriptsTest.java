@@ -75,6 +75,18 @@ class RespScriptsTest {
   }
 
   @Test
+  void requestFindsEachScriptThatItHasLoaded() {
+    String sha = "7f923f79fe76194c868d7e1d0820de36700eb649"; // of the second
+    assertThat(client.call("SCRIPT", "FLUSH")).isEqualTo("+OK");
+    client.call("MULTI");
+    client.call("SCRIPT", "LOAD", "return 1");
+    client.call("SCRIPT", "LOAD", "return 2");
+    client.call("EVALSHA", sha, "0");
+
+    assertThat(client.call("EXEC")).endsWith(sha + ", :2]");
+  }
+
+  @Test
   void scriptsAndConnectionsOfAllNodesShareTheirCursors() {
     for (int i = 10; i < 40; i++) {
       client.call("SET", "k" + i, "v");
