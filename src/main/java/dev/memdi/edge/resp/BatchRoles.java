@@ -86,7 +86,7 @@ final class BatchRoles {
     } else if (command.mode() != Command.Mode.BATCHED) {
       return ofUnbatched(command, request, allDone);
     } else if (command.has(Command.Flag.PUBSUB) && PublishPause.publishes(command.name())) {
-      return ofMessage(allDone);
+      return ofMessage(request, allDone);
     }
     // a report that waited for an earlier reply would not count toward the size of the batch
     boolean joins =
@@ -123,12 +123,13 @@ final class BatchRoles {
     return wait.equals(call.words()) ? Role.WAIT : Role.ALONE;
   }
 
-  private Role ofMessage(boolean allDone) {
+  private Role ofMessage(WireRequest request, boolean allDone) {
     if (!sendsMessages && !relaysMessages) {
       relaysMessages = !allDone && mayRelay();
     }
     sendsMessages |= !relaysMessages;
-    return sendsMessages ? Role.MESSAGE : Role.RELAYED_MESSAGE;
+    boolean fitsStep = request.weight() <= backend.live().limits().value();
+    return sendsMessages ? Role.MESSAGE : fitsStep ? Role.RELAYED_MESSAGE : Role.FIRST;
   }
 
   /** A script must follow. The router refuses the step unless its user may use some keys. */

@@ -350,6 +350,7 @@ final class CommandPipeline {
   }
 
   private void count(Plan.Later wait, Runnable then) {
+    replies.record().waits();
     wait.work()
         .accept(reply -> {
           counted = reply;

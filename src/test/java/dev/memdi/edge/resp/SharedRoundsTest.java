@@ -10,6 +10,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.command.Popped;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Pacing;
@@ -17,6 +18,7 @@ import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.Submission;
+import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
 import dev.memdi.testing.TestProfile;
@@ -100,6 +102,50 @@ class SharedRoundsTest {
     level = 11;
     var _ = run(connect(serve("")), twenty(SCRIPT + "shared:#; PUBLISH shared #"));
     assertThat(writes).hasSize(KEYS).allMatch(write -> Popped.stepsOf(write).size() == 1);
+  }
+
+  @Test
+  void messageBetweenScriptsMayBeLargerThanAValue() {
+    int port = serve("memdi.limits.value = 1KiB");
+    RawRespClient listener = subscribe(port);
+    String large = "m".repeat(2000);
+    String script = SCRIPT + "shared:1;";
+
+    assertThat(run(connect(port), script + "PUBLISH shared " + large + ";" + script))
+        .containsExactly(":1", ":1", ":2");
+    assertThat(messages(listener, 1)).containsExactly(large);
+  }
+
+  @Test
+  void messageBetweenScriptsIsPublishedInAFrozenKeyspace() {
+    onWrite = write -> write.refuse(Freeze.FROZEN);
+    int port = serve("");
+    RawRespClient listener = subscribe(port);
+
+    assertThat(run(connect(port), SCRIPT + "shared:1; PUBLISH shared 1;" + SCRIPT + "shared:1"))
+        .containsExactly("-FROZEN", ":1", "-FROZEN");
+    assertThat(messages(listener, 1)).containsExactly("1");
+  }
+
+  @Test
+  void timeOfASharedWaitIsNotCounted() {
+    leaders.viewChanged(
+        new ClusterView(Stream.of("a", "b", "c").map(SharedRoundsTest::member).toList()));
+    int port = serve("");
+    RawRespClient client = connect(port);
+    long began = System.nanoTime();
+    send(client, "INCR {shared}1; WAIT 1 0");
+    Await.value("a count", counts::get, count -> count > 0);
+    long beforeWait = (System.nanoTime() - began) / 1000;
+    int seen = counts.get();
+    Await.value("further counts", counts::get, count -> count > seen + 2);
+    client.close();
+
+    RawRespClient other = connect(port);
+    String stats =
+        Await.value("its end", () -> other.call("INFO", "commandstats"), it -> it.contains("wait"));
+    long share = Long.parseLong(stats.replaceFirst("(?s).*wait:calls=1,usec=(\\d+).*", "$1"));
+    assertThat(2 * share).isLessThanOrEqualTo(beforeWait);
   }
 
   @Test

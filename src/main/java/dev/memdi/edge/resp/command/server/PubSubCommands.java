@@ -6,6 +6,8 @@ import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.RefusalKind;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.KeySpec;
@@ -69,16 +71,26 @@ public final class PubSubCommands {
   private static Plan publish(Call call, boolean sharded) {
     checkPublish(call); // before a transaction queues it
     GuardedNode node = call.client().node();
-    return shared(
-        call, () -> Reply.integer(node.publish(sharded, call.argument(1), call.argument(2))));
+    return new Plan.Now(() -> Reply.integer(send(call, node, sharded)));
   }
 
-  /** Lets a coordinator publish the message, in order with those of the scripts that it runs. */
+  private static long send(Call call, GuardedNode node, boolean sharded) {
+    return sharing(call, () -> node.publish(sharded, call.argument(1), call.argument(2)));
+  }
+
+  /**
+   * Lets a coordinator publish the message, in order with those of the scripts that it runs. A
+   * frozen keyspace runs none, so this node publishes it then.
+   */
   public static Plan relay(Call call) {
     checkPublish(call);
+    boolean sharded = call.command().name().equals("spublish");
     return Plan.one(
         new Step.Script(call.words(), List.of(), call.database(), call.epochMillis(), call.seed()),
-        answers -> answers.replied(0));
+        answers ->
+            answers.outcome(0).isRefusedAs(RefusalKind.FROZEN)
+                ? ReplyValue.integer(send(call, call.client().node(), sharded))
+                : answers.replied(0));
   }
 
   private static void checkPublish(Call call) {
@@ -90,15 +102,17 @@ public final class PubSubCommands {
 
   /** The client gets the reply when the other nodes have handled what the command sends them. */
   static Plan shared(Call call, Supplier<Reply> command) {
+    return new Plan.Now(() -> sharing(call, command));
+  }
+
+  private static <T> T sharing(Call call, Supplier<T> command) {
     Clients clients = call.backend().clients();
-    return new Plan.Now(() -> {
-      long before = clients.peers().position();
-      Reply reply = command.get();
-      if (clients.peers().position() != before) {
-        clients.awaitPeers(call.client());
-      }
-      return reply;
-    });
+    long before = clients.peers().position();
+    T reply = command.get();
+    if (clients.peers().position() != before) {
+      clients.awaitPeers(call.client());
+    }
+    return reply;
   }
 
   private static CommandRow subscribe(String name, ChannelKind kind) {
