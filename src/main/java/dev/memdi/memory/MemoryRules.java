@@ -50,7 +50,7 @@ public record MemoryRules(long heap, long data, long clientMemory, long replies)
    * back.
    */
   public long pace() {
-    return clientMemory == NO_CAP ? heap / 10 : clientMemory;
+    return clientMemory == NO_CAP ? Math.min(heap / 10, replies) : clientMemory;
   }
 
   /** The part of the total at which the heap guard would already act. Only small heaps have it. */

@@ -146,6 +146,19 @@ class ReplyMemoryTest {
   }
 
   @Test
+  void messagesStayWithinTheMemoryBesideALargeHeap() {
+    long cap = new ProcessMemory(16L << 30, 15_000L << 20).replyBytes();
+    var rules = new MemoryRules(15_000L << 20, 7_000L << 20, MemoryRules.NO_CAP, cap);
+    var account = new MemoryAccount(rules, (_, _) -> {});
+    for (int i = 0; i < 100; i++) {
+      ConnectionAccount subscriber = Accounts.connection(account);
+      subscriber.getsMessages();
+      subscriber.hold(cap / 10, 0);
+    }
+    assertThat(account.connections().output()).isBetween(cap, 2 * cap);
+  }
+
+  @Test
   void fastReaderDoesNotGetASmallSlowClientClosed() {
     reading("reading", 1200, ConnectionAccount.PROGRESS);
     holding("small", 20);
