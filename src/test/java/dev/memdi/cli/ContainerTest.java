@@ -64,12 +64,26 @@ class ContainerTest {
   })
   void heapLeavesOfALimitWhatTheProcessNeeds(
       String limit, String options, int percent, @TempDir Path tools) throws Exception {
+    pretendLimit(limit, tools);
+
+    assertThat(flags(options, tools)).contains("MaxRAMPercentage = " + percent + ".000000");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"--config FILE", "--config=FILE"})
+  void engineInASettingsFileKeepsItsMemory(String arguments, @TempDir Path tools) throws Exception {
+    pretendLimit("4294967296", tools);
+    Path file = Files.writeString(tools.resolve("my.conf"), "memdi.cluster.engine = rocksdb");
+    var words = Stream.of(arguments.split(" ")).map(it -> it.replace("FILE", file.toString()));
+
+    assertThat(flags(words, "", tools)).contains("MaxRAMPercentage = 70.000000");
+  }
+
+  private static void pretendLimit(String limit, Path tools) throws Exception {
     Path cat = tools.resolve("cat");
     Files.writeString(
         cat, "#!/bin/sh\n[ $1 = /proc/meminfo ] && echo 'MemTotal:  99000000 kB' || echo " + limit);
     assertThat(cat.toFile().setExecutable(true)).isTrue();
-
-    assertThat(flags(options, tools)).contains("MaxRAMPercentage = " + percent + ".000000");
   }
 
   @Test
@@ -289,7 +303,13 @@ class ContainerTest {
    * @param tools folders whose programs replace those of the machine
    */
   private static List<String> flags(String options, Path... tools) throws Exception {
-    ProcessBuilder start = new ProcessBuilder(START, "node").redirectErrorStream(true);
+    return flags(Stream.empty(), options, tools);
+  }
+
+  private static List<String> flags(Stream<String> arguments, String options, Path... tools)
+      throws Exception {
+    List<String> command = Stream.concat(Stream.of(START, "node"), arguments).toList();
+    ProcessBuilder start = new ProcessBuilder(command).redirectErrorStream(true);
     Map<String, String> environment = start.environment();
     environment.put("JDK_JAVA_OPTIONS", options + " -XX:+PrintFlagsFinal");
     Stream.concat(Stream.of(Path.of(System.getProperty("java.home"), "bin")), Stream.of(tools))
