@@ -11,6 +11,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.SizeEstimate;
 import dev.memdi.edge.http.route.Json;
 import dev.memdi.edge.http.route.JsonFields;
 import dev.memdi.edge.http.route.Problem;
@@ -52,10 +53,14 @@ public final class BatchRoutes {
           .thenCompose(fields -> {
             Operation operation = parse.apply(fields, context.limits().batchOperations());
             fields.end();
+            List<Key> keys = resultKeys(operation);
+            long keyBytes = keys.stream().mapToLong(key -> key.bytes().length()).sum();
             return sending
                 .submit(inDatabase(context.database(), atomically(operation, context)))
-                .thenCompose(
-                    done -> context.backend().respond(done, it -> many(resultKeys(operation), it)));
+                .thenCompose(done -> {
+                  long bytes = keyBytes + SizeEstimate.of(done.result());
+                  return context.backend().respond(bytes, () -> many(keys, done));
+                });
           });
     };
   }

@@ -13,6 +13,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
+import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
 import dev.memdi.edge.http.route.Json;
 import dev.memdi.edge.http.route.Problem;
@@ -70,7 +71,8 @@ record CollectionRequest(
     }
     return read(new ElementQuery.Page(
             context.bytes("after").flatMap(CollectionRequest::nameIn), ScanRoutes.limit(context)))
-        .thenCompose(done -> context.backend().respond(done, it -> page(it, page)));
+        .thenCompose(done ->
+            context.backend().respond(SizeEstimate.of(done.result()), () -> page(done, page)));
   }
 
   private static HttpResponse page(

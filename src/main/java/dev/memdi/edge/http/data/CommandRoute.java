@@ -67,10 +67,11 @@ public final class CommandRoute {
           return conditions
               .submit(condition -> run(context, sending, words, condition, sent))
               .thenCompose(done -> {
-                if (isPop && SizeEstimate.of(done.result()) <= SMALL) {
+                long bytes = SizeEstimate.of(done.result());
+                if (isPop && bytes <= SMALL) {
                   sent.completeOnTimeout(true, SENT_MILLIS, TimeUnit.MILLISECONDS);
                 }
-                return context.backend().respond(done, CommandRoute::response);
+                return context.backend().respond(bytes, () -> response(done));
               });
         });
   }

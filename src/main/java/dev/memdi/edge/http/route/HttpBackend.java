@@ -1,8 +1,6 @@
 package dev.memdi.edge.http.route;
 
 import dev.memdi.access.Access;
-import dev.memdi.api.Outcome;
-import dev.memdi.api.SizeEstimate;
 import dev.memdi.cluster.discovery.NodeRegistry;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.routing.ClientMemory;
@@ -10,7 +8,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -36,10 +33,9 @@ public record HttpBackend(
   }
 
   /** Makes a small response at once, since the change of threads would cost more than that. */
-  public CompletionStage<HttpResponse> respond(
-      Outcome.Done done, Function<Outcome.Done, HttpResponse> response) {
-    return SizeEstimate.of(done.result()) <= MAX_ON_LOOP
-        ? CompletableFuture.completedFuture(response.apply(done))
-        : CompletableFuture.supplyAsync(() -> response.apply(done), executor());
+  public CompletionStage<HttpResponse> respond(long bytes, Supplier<HttpResponse> response) {
+    return bytes <= MAX_ON_LOOP
+        ? CompletableFuture.completedFuture(response.get())
+        : CompletableFuture.supplyAsync(response, executor());
   }
 }
