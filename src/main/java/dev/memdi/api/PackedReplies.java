@@ -195,7 +195,7 @@ public final class PackedReplies extends AbstractList<ReplyValue> implements Ran
   }
 
   private void markReal(Block block) {
-    block.reals = block.reals == null ? new BitSet(block.data.length) : block.reals;
+    block.reals = block.reals == null ? new BitSet(16 * BLOCK) : block.reals;
     block.reals.set(used);
   }
 

@@ -4,7 +4,6 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Element;
 import dev.memdi.api.ElementSlice;
 import dev.memdi.api.PackedList;
-import dev.memdi.api.PackedReplies;
 import dev.memdi.command.CollectionView.Part;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -134,12 +133,8 @@ public final class PartAlgebra {
   }
 
   private static List<Element> read(Part part) {
-    PackedReplies all = new PackedReplies();
-    Predicate<ElementSlice> copy =
-        it ->
-            all.addBulk(it.nameArray(), it.nameFrom(), it.nameTo())
-                && all.addBulk(it.valueArray(), it.valueFrom(), it.valueTo());
-    part.walk(null, null, false, copy);
-    return PackedList.elements(all, true);
+    List<Element> all = new PackedList<>();
+    part.scan(null, null, false, all::add);
+    return all;
   }
 }

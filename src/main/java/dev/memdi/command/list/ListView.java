@@ -95,7 +95,7 @@ public final class ListView {
     }
   }
 
-  /** The {@code count} values from an index on, which must all exist. */
+  /** The {@code count} values from an index on. Unless that is 0, they must all exist. */
   public List<Bytes> range(long start, long count) {
     if (start == 0 || count == 0) {
       return read(null, false, count);

@@ -22,10 +22,14 @@ public record Scored(Bytes member, double score) {
     return withScores ? ReplyValue.pairs(items) : ReplyValue.array(items);
   }
 
+  /** It shares long members with the list, since the command has counted them only once. */
   static ReplyValue reply(List<Scored> all, boolean withScores) {
-    return reply(
-        to -> all.forEach(it -> to.visit(it.member.array(), 0, it.member.length(), it.score)),
-        withScores);
+    PackedReplies items = new PackedReplies();
+    for (Scored each : all) {
+      items.add(ReplyValue.bulk(each.member));
+      var _ = withScores && Doubles.addTo(items, each.score);
+    }
+    return withScores ? ReplyValue.pairs(items) : ReplyValue.array(items);
   }
 
   ReplyValue pair() {
