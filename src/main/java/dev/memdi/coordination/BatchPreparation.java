@@ -179,6 +179,7 @@ final class BatchPreparation {
   private boolean areShortScripts() {
     long bytes = 0;
     for (WaitingExec request : requests) {
+      bytes += request.exec.steps().checks().size() > 1 ? request.bytes : 0; // no budget has these
       for (Step step : request.exec.steps().steps()) {
         if (!(step instanceof Step.Script script) || bytes > CoordinatorLimits.LOOP_BYTES) {
           return false;

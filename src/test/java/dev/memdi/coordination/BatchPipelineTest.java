@@ -321,6 +321,9 @@ class BatchPipelineTest implements CoordinatorHost {
     if (script.words().getFirst().utf8().equals("run")) {
       return keys.run(RandomCalls.of(script.words().getLast().utf8()));
     }
+    if (script.words().getFirst().utf8().equals("where")) {
+      return keys.run(RandomCalls.of("incrby a " + (keys.isOnEventLoop() ? 1 : 0)));
+    }
     if (script.words().getFirst().utf8().equals("read")) {
       var _ = keys.run(RandomCalls.of("llen a"));
       var large = new Result.Replied(ReplyValue.bulk(Bytes.wrap(new byte[700 << 10])));
@@ -350,6 +353,20 @@ class BatchPipelineTest implements CoordinatorHost {
     coordinator.proceed();
     deliverAll();
     assertThat(numbers()).containsExactly(1100L, 2200L);
+  }
+
+  @ParameterizedTest(name = "{0} keys")
+  @CsvSource({"2, 1", "5000, 0"})
+  void scriptBehindManyWatchedKeysLeavesTheLoop(int keys, long onLoop) {
+    List<Operation.Check> checks =
+        IntStream.range(0, keys)
+            .mapToObj(i -> new Operation.Check(Key.utf8("k" + i), Condition.ABSENT))
+            .toList();
+    List<Bytes> words = List.of(Bytes.utf8("where"));
+    add(new Operation.Steps(checks, List.of(new Step.Script(words, List.of(), 0, 0, 0))));
+    deliverAll();
+
+    assertThat(numbers()).containsExactly(onLoop);
   }
 
   @Test
