@@ -3,9 +3,12 @@ package dev.memdi.edge.resp.client;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.pubsub.Channels.Origin;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -36,8 +39,12 @@ public final class PushQueue {
     }
   }
 
-  private final Map<Origin, AtomicLong> waiting = new ConcurrentHashMap<>();
+  private final Map<Origin, AtomicLong> waiting = new EnumMap<>(Origin.class);
   private final Map<Executor, Queue<Push>> threads = new ConcurrentHashMap<>();
+
+  public PushQueue() {
+    EnumSet.allOf(Origin.class).forEach(origin -> waiting.put(origin, new AtomicLong()));
+  }
 
   /**
    * @param bytes the heap of the message, which all clients share
@@ -77,7 +84,7 @@ public final class PushQueue {
   }
 
   private AtomicLong waitingOf(Origin origin) {
-    return waiting.computeIfAbsent(origin, _ -> new AtomicLong());
+    return Objects.requireNonNull(waiting.get(origin));
   }
 
   /** Whether that many times its limit waits. */
