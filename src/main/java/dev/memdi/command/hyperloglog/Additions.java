@@ -78,8 +78,9 @@ final class Additions {
   /** What a sparse value becomes, which may be dense; null if no register changes. */
   byte @Nullable [] toSparse(byte[] value) {
     if (raises.length <= MAX_SORTED) {
-      Runs.Writer out = new Runs.Writer(value, value.length + MAX_GROWTH * raises.length);
-      if (!rewrite(new Runs.Reader(value), out)) {
+      SparseRuns.Writer out =
+          new SparseRuns.Writer(value, value.length + MAX_GROWTH * raises.length);
+      if (!rewrite(new SparseRuns.Reader(value), out)) {
         return null;
       }
       byte[] runs = out.finish();
@@ -96,7 +97,7 @@ final class Additions {
   }
 
   /** Returns whether a register has changed. */
-  private boolean rewrite(Runs.Reader in, Runs.Writer out) {
+  private boolean rewrite(SparseRuns.Reader in, SparseRuns.Writer out) {
     Arrays.sort(raises);
     boolean changed = false;
     for (int i = 0; in.next(); ) {

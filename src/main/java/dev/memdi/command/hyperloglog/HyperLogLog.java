@@ -13,7 +13,7 @@ import java.util.HexFormat;
  *
  * <p>The header has {@code HYLL}, the encoding, three unused bytes and a cached count of eight
  * bytes, little-endian and negative if outdated. The dense encoding packs six bits for each
- * register, lowest bits first. The sparse one has {@link Runs}.
+ * register, lowest bits first. The sparse one has {@link SparseRuns}.
  */
 public final class HyperLogLog {
   static final int INDEX_BITS = 14;
@@ -87,7 +87,7 @@ public final class HyperLogLog {
       raiseAll(data, value);
       return;
     }
-    for (Runs.Reader runs = new Runs.Reader(value); runs.next(); ) {
+    for (SparseRuns.Reader runs = new SparseRuns.Reader(value); runs.next(); ) {
       for (int register = runs.start; runs.value > 0 && register < runs.end; register++) {
         raise(register, runs.value);
       }
@@ -136,7 +136,7 @@ public final class HyperLogLog {
   /** The value to store, with its cached count marked as outdated. A dense one stays dense. */
   byte[] encode() {
     if (sparse) {
-      Runs.Writer runs = new Runs.Writer(data, Integer.MAX_VALUE);
+      SparseRuns.Writer runs = new SparseRuns.Writer(data, Integer.MAX_VALUE);
       for (int register = 0; register < REGISTERS; register += Byte.SIZE) {
         long word = word(register);
         for (int i = 0; i < (word == 0 ? 1 : Byte.SIZE); i++) {

@@ -103,7 +103,7 @@ class HyperLogLogPropertyTest {
   private int[] raiseOf(int element) {
     byte[] alone =
         new Additions(List.of(Bytes.utf8("" + element))).toSparse(new Model().bytes(REGISTERS));
-    Runs.Reader runs = new Runs.Reader(Objects.requireNonNull(alone));
+    SparseRuns.Reader runs = new SparseRuns.Reader(Objects.requireNonNull(alone));
     while (runs.value == 0) {
       assertThat(runs.next()).isTrue();
     }

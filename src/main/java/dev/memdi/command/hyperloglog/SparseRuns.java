@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * values that count from 1: {@code 00llllll} and {@code 01llllll llllllll} for zeros, {@code
  * 1vvvvvll} for other values.
  */
-final class Runs {
+final class SparseRuns {
   /** The default of Redis' {@code hll-sparse-max-bytes}. */
   private static final int MAX_BYTES = 3000;
 
@@ -20,7 +20,7 @@ final class Runs {
   private static final int MAX_SHORT_ZEROS = 64;
   private static final int MAX_VALUES = 4;
 
-  private Runs() {}
+  private SparseRuns() {}
 
   /** Stands at one run after the other. Throws Redis' error unless they cover all registers. */
   static final class Reader {
