@@ -22,6 +22,7 @@ public record ProcessMemory(long total, long heap) {
   private static final long OF_BUSY_JVM = 300L << 20;
 
   private static final long MIN_REPLIES = 64L << 20;
+  private static final long MIN_ENGINE = 64L << 20;
 
   public static ProcessMemory here() {
     return new ProcessMemory(
@@ -58,6 +59,11 @@ public record ProcessMemory(long total, long heap) {
     return Math.max(MIN_REPLIES, (total - heap - heap / 32 - OF_BUSY_JVM) / 2);
   }
 
+  /** What an engine gets of the memory that it wants. The system would kill a larger process. */
+  public long engineBytes(long wanted) {
+    return Math.min(wanted, Math.max(MIN_ENGINE, total - OF_JVM - heap - heap / 8));
+  }
+
   /** Warns if an engine leaves the network's buffers less than an eighth of the heap's size. */
   public Optional<String> warningFor(long engineBytes) {
     long fittingHeap = Math.max(0, total - OF_JVM - engineBytes) / 9 * 8;
@@ -65,8 +71,13 @@ public record ProcessMemory(long total, long heap) {
         ? Optional.empty()
         : Optional.of(
             ("the heap (%d MiB) and the storage engine (%d MiB) leave too little of %d MiB, so the"
-                    + " system may kill this node. Add memory, lower memdi.engine.memory, or lower"
+                    + " engine gets %d MiB. Add memory, lower memdi.engine.memory, or lower"
                     + " the heap (-Xmx) to %d MiB")
-                .formatted(heap >> 20, engineBytes >> 20, total >> 20, fittingHeap >> 20));
+                .formatted(
+                    heap >> 20,
+                    engineBytes >> 20,
+                    total >> 20,
+                    engineBytes(engineBytes) >> 20,
+                    fittingHeap >> 20));
   }
 }

@@ -29,6 +29,14 @@ class ProcessMemoryTest {
   }
 
   @Test
+  void engineGetsOnlyTheMemoryThatTheHeapLeaves() {
+    assertThat(mib(4096, 2867).engineBytes(256 << 20) >> 20).isEqualTo(256);
+    assertThat(mib(2048, 1434).engineBytes(256 << 20) >> 20).isEqualTo(234);
+    assertThat(mib(4096, 3441).engineBytes(256 << 20) >> 20).as("at least").isEqualTo(64);
+    assertThat(mib(4096, 3441).engineBytes(8 << 20) >> 20).isEqualTo(8);
+  }
+
+  @Test
   void warningNamesAHeapThatFitsBesideTheEngine() {
     assertThat(mib(1024, 716).warningFor(256 << 20).orElseThrow()).endsWith("to 504 MiB");
     assertThat(mib(1024, 504).warningFor(256 << 20)).isEmpty();

@@ -216,16 +216,16 @@ public final class NodeEngines implements KeyspaceEngines {
     Engine engine = open.get(name);
     if (engine == null) {
       loader.find(name); // a wrong name leaves no folder
+      ProcessMemory process = ProcessMemory.here();
+      long wanted = settings.engines().memoryBytes();
       try {
-        var options = new EngineOptions(notes.folder(name), settings.engines().memoryBytes());
+        var options = new EngineOptions(notes.folder(name), process.engineBytes(wanted));
         engine = loader.create(name, options);
       } catch (IOException e) {
         throw EngineLoader.unusable(name, String.valueOf(e.getMessage()), e);
       }
       open.put(name, engine);
-      ProcessMemory.here()
-          .warningFor(open.size() * settings.engines().memoryBytes())
-          .ifPresent(LOG::warn);
+      process.warningFor(open.size() * wanted).ifPresent(LOG::warn);
     }
     return engine;
   }
