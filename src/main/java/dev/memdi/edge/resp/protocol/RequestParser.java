@@ -29,6 +29,9 @@ final class RequestParser {
   /** A longer argument is gathered in an array of its own, which saves copies of it. */
   static final int LARGE_ARGUMENT = 16 << 10;
 
+  /** A longer argument gets no memory ahead, since its client may then be paused for long. */
+  private static final int MAX_AHEAD = 256 << 10;
+
   /** Behind a large argument, input is parsed in steps that double from one size to the other. */
   private static final int FIRST_STEP = 128;
 
@@ -362,7 +365,7 @@ final class RequestParser {
   private int gather(ByteBuf from) {
     int more = Math.min(bulk - gathered, from.readableBytes());
     if (gathered + more > large.length) {
-      boolean isUsual = bulk / 2 <= longestGathered && hasRoom.test(bulk);
+      boolean isUsual = bulk <= MAX_AHEAD && bulk / 2 <= longestGathered && hasRoom.test(bulk);
       int capacity = bulk;
       while (!isUsual && capacity / 2 >= gathered + more) {
         capacity /= 2;
