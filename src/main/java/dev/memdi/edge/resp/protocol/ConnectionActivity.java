@@ -8,6 +8,7 @@ import io.netty.channel.epoll.EpollTcpInfo;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.channel.unix.RawUnixChannelOption;
 import io.netty.channel.unix.UnixChannel;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -47,6 +48,14 @@ public record ConnectionActivity(Channel channel, RequestQueue inbox, PacedOutpu
     return channel instanceof DuplexChannel duplex
         ? duplex.isInputShutdown()
         : channel.hasAttr(INPUT_CLOSED);
+  }
+
+  /** False after a failed write or the end of TLS too, which leave the channel open. */
+  public boolean takesReplies() {
+    SslHandler tls = channel.pipeline().get(SslHandler.class);
+    return channel.isActive()
+        && !(channel instanceof DuplexChannel duplex && duplex.isOutputShutdown())
+        && (tls == null || !tls.engine().isOutboundDone());
   }
 
   /** Like {@link #isInputClosed}, but it asks the kernel, which may know it earlier. */

@@ -91,7 +91,7 @@ public final class SearchCommands {
           if (call.words().stream().mapToLong(Bytes::length).sum() > MAX_READ_BYTES) {
             throw new SearchException(
                 "The arguments are over the limit of " + MAX_READ_BYTES + " bytes");
-          } else if (!call.client().stats().connection().channel().isActive()) {
+          } else if (!call.client().stats().connection().takesReplies()) {
             throw new SearchException("The client has left"); // its later writes still run
           }
           return work.apply(call);
