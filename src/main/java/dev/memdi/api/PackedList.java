@@ -64,8 +64,12 @@ public final class PackedList<T> extends AbstractList<T> implements RandomAccess
     }
     List<ReplyValue> items = new PackedList<>();
     for (Element element : elements) {
-      var _ = names && items.add(ReplyValue.bulk(element.name()));
-      var _ = values && items.add(ReplyValue.bulk(element.value()));
+      if (names) {
+        items.add(ReplyValue.bulk(element.name()));
+      }
+      if (values) {
+        items.add(ReplyValue.bulk(element.value()));
+      }
     }
     return items;
   }

@@ -104,10 +104,11 @@ public final class PackedReplies extends AbstractList<ReplyValue> implements Ran
   public PackedReplies addFrom(List<ReplyValue> items, int first, int step) {
     ElementSlice it = new ElementSlice();
     for (int i = first; i < items.size(); i += step) {
-      var _ =
-          findBulk(items, i, it)
-              ? addBulk(it.valueArray(), it.valueFrom(), it.valueTo())
-              : add(items.get(i));
+      if (findBulk(items, i, it)) {
+        addBulk(it.valueArray(), it.valueFrom(), it.valueTo());
+      } else {
+        add(items.get(i));
+      }
     }
     return this;
   }
@@ -286,7 +287,7 @@ public final class PackedReplies extends AbstractList<ReplyValue> implements Ran
         case OBJECT -> objects.get((int) number);
         default -> {
           ReplyValue[] items = new ReplyValue[(int) number];
-          Arrays.setAll(items, _ -> read());
+          Arrays.setAll(items, index -> read());
           yield new ReplyValue.Aggregate(SHAPES[tag == '*' ? 0 : tag], List.of(items));
         }
       };
