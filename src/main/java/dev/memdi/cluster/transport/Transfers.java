@@ -78,13 +78,17 @@ public final class Transfers implements Extension {
     return bytesByReceiver.isEmpty() ? 0 : bytesByReceiver.getOrDefault(to.path(), 0L);
   }
 
-  /** Whether the messages to all actors of that node take a 32nd of the heap. */
+  /**
+   * Whether the messages to all actors of that node take a 32nd of the heap. One message is enough
+   * while the memory for them is full, since the other nodes then have as little for its copies.
+   */
   boolean isCongested(Address node) {
     long bytes = 0;
     for (Map.Entry<ActorPath, Long> receiver : bytesByReceiver.entrySet()) {
       bytes += receiver.getKey().address().equals(node) ? receiver.getValue() : 0;
     }
-    return bytes > Runtime.getRuntime().maxMemory() / 32;
+    return bytes > Runtime.getRuntime().maxMemory() / 32
+        || (bytes > 0 && !MemoryAccount.of(system).child(Use.REPLIES).fits(bytes));
   }
 
   /** Whether the outgoing messages take an eighth of the heap. */

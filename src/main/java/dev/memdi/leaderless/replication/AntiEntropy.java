@@ -97,7 +97,7 @@ public final class AntiEntropy {
   /** Notes a node's status, and sends it the next piece of what it lacks. */
   public void onStatus(String node, ReplicaStatus status) {
     others.onStatus(node, status);
-    if (nodes.window(node) > 0) { // or else its next status continues
+    if (nodes.takes(node, Long.MAX_VALUE)) { // or else its next status continues
       others.next(node, KEYS_AT_ONCE).ifPresent(put -> nodes.send(node, replica.replicate(put)));
     }
   }

@@ -12,6 +12,10 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.memory.ChildAccount;
+import dev.memdi.memory.MemoryAccount;
+import dev.memdi.memory.Reservation;
+import dev.memdi.memory.Use;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -128,6 +132,28 @@ class MessageSenderTest {
     here.post.sendUnlessCongested(to, answers(MIB), MIB);
 
     assertThat(there.receiver.receiveMessage(LONG)).isEqualTo(answers(MIB));
+  }
+
+  @Test
+  void nodeGetsOneLargeMessageAtATimeWhileTheirMemoryIsFull() {
+    ActorRef<Answers> to = there.receiverSeenFrom(here);
+    ActorRef<?> neighbour =
+        LargeMessageReceiver.at(to.path().address(), ActorRefResolver.get(here.kit.system()));
+    Transfers transfers = Transfers.of(here.kit.system());
+    ChildAccount replies = MemoryAccount.of(here.kit.system()).child(Use.REPLIES);
+    here.parcels.awaitAssert(LONG, () -> assertThat(here.post.bytesInFlight(to)).isZero());
+    transfers.count(neighbour, MIB);
+    assertThat(here.post.isSending(to)).isFalse();
+
+    Reservation all = replies.reserve();
+    all.set(replies.limit());
+    boolean waitsForTheFirst = here.post.isSending(to);
+    transfers.count(neighbour, -MIB);
+    boolean waitsForMemory = here.post.isSending(to);
+    all.close();
+
+    assertThat(waitsForTheFirst).isTrue();
+    assertThat(waitsForMemory).isFalse();
   }
 
   @Test
