@@ -5,6 +5,7 @@ import dev.memdi.edge.http.server.GeneratedPipelinesTest;
 import dev.memdi.tls.TestCertificates;
 import java.io.IOException;
 import java.net.Socket;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Tag;
 
 /** Pipelines behave as they do without TLS. */
@@ -19,6 +20,9 @@ class GeneratedPipelinesOverTlsTest extends GeneratedPipelinesTest {
 
   @Override
   public Socket connect() throws IOException {
-    return CERTIFICATES.client().getSocketFactory().createSocket("127.0.0.1", port());
+    var socket =
+        (SSLSocket) CERTIFICATES.client().getSocketFactory().createSocket("127.0.0.1", port());
+    socket.startHandshake(); // or an empty pipeline would close its half before that
+    return socket;
   }
 }
