@@ -102,6 +102,7 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
   private static final long PAGE_BYTES = 4 << 20;
   private static final Duration TICK = Duration.ofMillis(500);
   private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final Duration TRANSPORT_POLL = Duration.ofMillis(5);
 
   /** A partition in an engine drops replicated writes if its mailbox is behind by that much. */
   private static final long LAG_NANOS = 1_000_000_000;
@@ -452,6 +453,9 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
     if (fanOut.isBehind() && !timers.isTimerActive(wait)) {
       timers.startSingleTimer(wait, new Resume(() -> acks.sentTo(fanOut.sendRest())), wait);
     }
+    if (antiEntropy.awaitsTransport() && !timers.isTimerActive(AntiEntropy.class)) {
+      timers.startSingleTimer(AntiEntropy.class, new Resume(antiEntropy::resume), TRANSPORT_POLL);
+    }
     if (!timers.isTimerActive(Tick.class) && !isAtRest()) {
       timers.startSingleTimer(Tick.class, new Tick(), TICK);
     }
@@ -522,6 +526,7 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
 
   /** Drops all data after a handoff. To other replicas, this looks like a restart. */
   private Partition reset() {
+    timers.cancelAll(); // some would send keys of the emptied table, which look deleted
     parts.table().clear();
     PartitionState empty = parts.emptyState(parts.rules().nextWriter(replica.state().writer()));
     Partition next = new Partition(getContext(), timers, parts, replica.reset(empty), false);

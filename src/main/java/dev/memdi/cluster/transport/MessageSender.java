@@ -57,7 +57,7 @@ public final class MessageSender {
     return transfers.bytesInFlight(to);
   }
 
-  /** Whether fragments are in flight to that actor, or many of them to its node. */
+  /** Whether fragments are in flight to that actor, or too many of them to its node. */
   public boolean isSending(ActorRef<?> to) {
     return bytesInFlight(to) > 0 || transfers.isCongested(to.path().address());
   }

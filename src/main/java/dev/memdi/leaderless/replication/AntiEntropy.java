@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -52,6 +53,7 @@ public final class AntiEntropy {
   private final LocalReplica replica;
   private final Map<String, Sending> sending = new TreeMap<>();
   private final Map<String, Receiving> receiving = new TreeMap<>();
+  private final Set<String> waiting = new TreeSet<>(); // for large messages to these nodes
 
   public AntiEntropy(LocalReplica replica, PartitionNodes nodes) {
     this.self = replica.name();
@@ -65,6 +67,7 @@ public final class AntiEntropy {
   public void retain(Set<String> reachable) {
     endSyncs(node -> !reachable.contains(node));
     receiving.keySet().retainAll(reachable);
+    waiting.retainAll(reachable);
   }
 
   /** Ends the full syncs that no round would continue. In an engine, each retains old data. */
@@ -97,9 +100,26 @@ public final class AntiEntropy {
   /** Notes a node's status, and sends it the next piece of what it lacks. */
   public void onStatus(String node, ReplicaStatus status) {
     others.onStatus(node, status);
-    if (nodes.takes(node, Long.MAX_VALUE)) { // or else its next status continues
+    sendNextPiece(node);
+  }
+
+  private void sendNextPiece(String node) {
+    waiting.remove(node);
+    if (nodes.takes(node, Long.MAX_VALUE)) {
       others.next(node, KEYS_AT_ONCE).ifPresent(put -> nodes.send(node, replica.replicate(put)));
+    } else if (nodes.window(node) > 0) { // or else its next status continues
+      waiting.add(node);
     }
+  }
+
+  /** Whether {@link #resume} is needed. Nothing reports the end of a large message. */
+  public boolean awaitsTransport() {
+    return !waiting.isEmpty();
+  }
+
+  /** Continues the repairs that have waited for large messages. */
+  public void resume() {
+    List.copyOf(waiting).forEach(this::sendNextPiece);
   }
 
   private void repair(String node) {

@@ -22,6 +22,7 @@ class GeneratedPipelinesOverTlsTest extends GeneratedPipelinesTest {
   public Socket connect() throws IOException {
     var socket =
         (SSLSocket) CERTIFICATES.client().getSocketFactory().createSocket("127.0.0.1", port());
+    socket.setSoTimeout(20_000);
     socket.startHandshake(); // or an empty pipeline would close its half before that
     return socket;
   }

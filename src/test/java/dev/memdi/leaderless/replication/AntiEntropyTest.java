@@ -96,10 +96,13 @@ class AntiEntropyTest implements PartitionTransport {
 
     isBusy = true;
     report(sent.getFirst().brings());
+    antiEntropy.resume();
     assertThat(sent).hasSize(1);
+    assertThat(antiEntropy.awaitsTransport()).isTrue();
 
     isBusy = false;
-    report(sent.getFirst().brings());
+    antiEntropy.resume();
     assertThat(sent).hasSize(2);
+    assertThat(antiEntropy.awaitsTransport()).isFalse();
   }
 }
