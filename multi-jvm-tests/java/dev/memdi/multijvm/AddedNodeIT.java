@@ -47,6 +47,8 @@ class AddedNodeIT {
       for (Node node : CLUSTER.nodes()) {
         ReshardingCommands.awaitEnd(node, 4);
         Await.success("the loan's end", () -> assertThat(CrowdCluster.loanBytes(node)).isZero());
+        // The copy may have ended without the killed node, which then still gets its snapshots.
+        Await.success("all replicas", () -> assertThat(fillOf(node)).isGreaterThanOrEqualTo(0.55));
         System.out.printf("%s is %.0f %% full%n", node, 100 * fillOf(node));
         assertThat(fillOf(node)).as("the fill of %s", node).isBetween(0.55, 0.7);
       }
