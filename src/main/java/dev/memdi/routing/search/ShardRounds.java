@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -328,8 +329,11 @@ final class ShardRounds {
   }
 
   private List<IndexAnswer.Body> decode(List<Result> results) {
-    long bytes = results.stream().mapToLong(result -> IndexCodec.encodedIn(result).length()).sum();
-    long encoded = bytes;
+    long encoded = 0;
+    for (Result result : results) {
+      encoded += IndexCodec.encodedIn(result).length();
+    }
+    long bytes = encoded;
     List<IndexAnswer> answers = new ArrayList<>();
     for (Result result : results) {
       answers.add(IndexCodec.readAnswer(result));
@@ -339,7 +343,8 @@ final class ShardRounds {
       }
     }
     holdAtLeast(bytes - encoded);
-    if (answers.stream().map(IndexAnswer::header).distinct().count() != 1) {
+    Optional<Header> first = answers.getFirst().header();
+    if (answers.size() > 1 && !answers.stream().allMatch(it -> it.header().equals(first))) {
       disputed =
           answers.stream()
               .flatMap(it -> it.header().stream())
@@ -349,11 +354,8 @@ final class ShardRounds {
       throw new OutdatedException();
     }
     check(
-        answers
-            .getFirst()
-            .header()
-            .orElseThrow(() ->
-                new CommandException(RefusalKind.NO_SUCH_INDEX.with(SearchException.show(index)))));
+        first.orElseThrow(() ->
+            new CommandException(RefusalKind.NO_SUCH_INDEX.with(SearchException.show(index)))));
     for (IndexAnswer answer : answers) { // after the check, since an error may reveal the schema
       if (answer.body() instanceof IndexAnswer.Failure(String line)) {
         Refusal error = Refusal.Invalid.ofCommand(line);

@@ -49,7 +49,7 @@ public record PageContent(List<Content> shards, long margin) {
 
   /** The choice for another round; empty if all hits of the page have their documents. */
   public Optional<PageContent> corrected(List<Hits> answers, List<Hit> page) {
-    if (!of(0).hasFields()) {
+    if (!of(0).hasFields() || coversAll(answers)) {
       return Optional.empty();
     }
     Set<Key> keys = page.stream().map(Hit::key).collect(Collectors.toSet());
@@ -69,6 +69,15 @@ public record PageContent(List<Content> shards, long margin) {
     return isComplete
         ? Optional.empty()
         : Optional.of(new PageContent(next, Math.min(8 * margin + 1, Integer.MAX_VALUE)));
+  }
+
+  private boolean coversAll(List<Hits> answers) {
+    for (int shard = 0; shard < answers.size(); shard++) {
+      if (of(shard).from() > 0 || of(shard).to() < answers.get(shard).hits().size()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static Content between(Content content, long from, long to) {

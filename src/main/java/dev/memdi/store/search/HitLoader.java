@@ -3,7 +3,6 @@ package dev.memdi.store.search;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
-import dev.memdi.api.ElementQuery;
 import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Result;
 import dev.memdi.search.DocumentReader;
@@ -26,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /** Gives the hits of one search their requested content, from the view in which they match. */
 final class HitLoader {
   private static final Bytes WHOLE_JSON = Bytes.utf8("$");
+
+  /** Reading a hash of this weight takes less time than counting it first. */
+  private static final int UNCOUNTED = 4 << 10;
 
   private final DocumentView view;
   private final DocumentReader reader;
@@ -131,7 +133,7 @@ final class HitLoader {
   }
 
   private void addHash(StoredValue hash, SourceDocument source, Hit hit, List<Bytes> content) {
-    Result all = view.elements(hash).read(new ElementQuery.All(true), maxBytes, maxBytes);
+    Result all = view.elements(hash).all(true, maxBytes, UNCOUNTED, () -> null);
     if (!(all instanceof Result.Elements(List<Element> fields, _))) {
       throw tooLarge();
     }

@@ -12,7 +12,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.function.BiConsumer;
 
 /** The results of a query: a flat array in version 2 of the protocol, and a map in version 3. */
 final class SearchReplies {
@@ -20,23 +20,13 @@ final class SearchReplies {
   private SearchReplies() {}
 
   static ReplyValue hits(Hits found, SearchOptions options, int version) {
-    Content content = options.search().content();
     List<ReplyValue> results = new ArrayList<>();
     for (Hit hit : found.hits()) {
-      Map<String, ReplyValue> parts = new LinkedHashMap<>();
-      parts.put("id", ReplyValue.bulk(hit.key().bytes()));
-      if (content.scores()) {
-        parts.put("score", Doubles.reply(hit.score()));
-      }
-      if (options.payloads()) {
-        parts.put("payload", ReplyValue.NULL);
-      }
-      if (content.hasFields()) {
-        parts.put("extra_attributes", ReplyValue.map(bulks(hit.fields())));
-      }
       if (version == 2) {
-        results.addAll(parts.values());
+        visitParts(hit, options, (_, part) -> results.add(part));
       } else {
+        Map<String, ReplyValue> parts = new LinkedHashMap<>();
+        visitParts(hit, options, parts::put);
         parts.put("values", ReplyValue.array());
         results.add(map(parts));
       }
@@ -44,10 +34,26 @@ final class SearchReplies {
     return results(found.total(), results, version);
   }
 
+  private static void visitParts(
+      Hit hit, SearchOptions options, BiConsumer<String, ReplyValue> visitor) {
+    Content content = options.search().content();
+    visitor.accept("id", ReplyValue.bulk(hit.key().bytes()));
+    if (content.scores()) {
+      visitor.accept("score", Doubles.reply(hit.score()));
+    }
+    if (options.payloads()) {
+      visitor.accept("payload", ReplyValue.NULL);
+    }
+    if (content.hasFields()) {
+      visitor.accept("extra_attributes", ReplyValue.map(bulks(hit.fields())));
+    }
+  }
+
   static ReplyValue results(long total, List<ReplyValue> results, int version) {
     if (version == 2) {
-      return ReplyValue.array(
-          Stream.concat(Stream.of(ReplyValue.integer(total)), results.stream()).toList());
+      List<ReplyValue> flat = new ArrayList<>(results);
+      flat.addFirst(ReplyValue.integer(total));
+      return ReplyValue.array(flat);
     }
     Map<String, ReplyValue> reply = new LinkedHashMap<>();
     reply.put("attributes", ReplyValue.array());
@@ -72,6 +78,8 @@ final class SearchReplies {
   }
 
   static List<ReplyValue> bulks(Collection<Bytes> values) {
-    return values.stream().map(ReplyValue::bulk).toList();
+    List<ReplyValue> items = new ArrayList<>(values.size());
+    values.forEach(value -> items.add(ReplyValue.bulk(value)));
+    return items;
   }
 }
