@@ -1,7 +1,6 @@
 package dev.memdi.api;
 
 import java.util.List;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,11 +60,14 @@ public sealed interface ReplyValue {
 
     /** The items, with each pair as an array of two. */
     public List<ReplyValue> elements() {
-      return shape.hasPairs()
-          ? IntStream.range(0, items.size() / 2)
-              .mapToObj(pair -> array(items.subList(2 * pair, 2 * pair + 2)))
-              .toList()
-          : items;
+      if (!shape.hasPairs()) {
+        return items;
+      }
+      ReplyValue[] pairs = new ReplyValue[items.size() / 2];
+      for (int i = 0; i < pairs.length; i++) {
+        pairs[i] = array(List.of(items.get(2 * i), items.get(2 * i + 1)));
+      }
+      return List.of(pairs);
     }
   }
 

@@ -190,12 +190,17 @@ public final class ResultMessages {
           case ReplyValue.BigNumber(Bytes digits) -> reply.setValue(bytes(digits));
           case ReplyValue.Verbatim(_, Bytes text) -> reply.setValue(bytes(text));
           case ReplyValue.Null _, ReplyValue.Blocked _ -> reply;
-          case ReplyValue.Aggregate all ->
-              reply.setArray(
-                  CommandReply.Array.newBuilder()
-                      .addAllItems(all.elements().stream().map(ResultMessages::reply).toList()));
+          case ReplyValue.Aggregate all -> reply.setArray(array(all.elements()));
         })
         .build();
+  }
+
+  private static CommandReply.Array array(List<ReplyValue> items) {
+    CommandReply.Array.Builder array = CommandReply.Array.newBuilder();
+    for (int i = 0; i < items.size(); i++) {
+      array.addItems(reply(items.get(i)));
+    }
+    return array.build();
   }
 
   private static Ack ack(Assurance assurance) {

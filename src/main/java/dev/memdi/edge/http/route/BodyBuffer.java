@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -24,7 +25,11 @@ final class BodyBuffer {
   void write(byte[] bytes, int length) {
     for (int from = 0; from < length; ) {
       int part = Math.min(length - from, BLOCK - last.size());
-      last.write(bytes, from, part);
+      if (part == BLOCK) {
+        blocks.add(Arrays.copyOfRange(bytes, from, from + part));
+      } else {
+        last.write(bytes, from, part);
+      }
       from += part;
       if (last.size() == BLOCK) {
         blocks.add(last.toByteArray());

@@ -9,6 +9,10 @@ record BodyLimit(String what, RefusalKind kind, long bytes) {
     return new BodyLimit("the value", RefusalKind.LARGE_VALUE, bytes);
   }
 
+  boolean isOfValue() {
+    return kind == RefusalKind.LARGE_VALUE;
+  }
+
   /** For a body whose length was not known in advance. */
   Problem exceeded() {
     return Problem.of(

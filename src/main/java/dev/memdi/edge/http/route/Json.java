@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -14,13 +15,11 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.DecodeBudget;
 import dev.memdi.config.Limits;
 import dev.memdi.memory.MemoryAccount;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +65,7 @@ public final class Json {
   }
 
   public static byte[] write(Writing writing) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
+    ByteArrayBuilder bytes = new ByteArrayBuilder(256); // it grows without a copy
     write(writing, bytes);
     return bytes.toByteArray();
   }
@@ -85,10 +84,10 @@ public final class Json {
    * line.
    */
   public static byte[] document(Writing writing) {
-    byte[] json = write(writing);
-    byte[] line = Arrays.copyOf(json, json.length + 1);
-    line[json.length] = '\n';
-    return line;
+    return write(json -> {
+      writing.to(json);
+      json.writeRaw('\n');
+    });
   }
 
   public static void writeBytes(JsonGenerator json, String name, Bytes bytes) throws IOException {

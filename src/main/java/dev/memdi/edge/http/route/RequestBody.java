@@ -6,6 +6,7 @@ import dev.memdi.api.RefusalKind;
 import dev.memdi.api.codec.DecodeBudget;
 import dev.memdi.api.jdk.Failures;
 import dev.memdi.config.RequestDefaults;
+import dev.memdi.config.Settings;
 import dev.memdi.memory.Intake;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Reservation;
@@ -15,12 +16,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.Done;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.RequestEntity;
+import org.apache.pekko.stream.ActorAttributes;
+import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +42,9 @@ public final class RequestBody {
   private static final Duration DROPPING = Duration.ofSeconds(10);
 
   private static final int UNCOUNTED_ITEMS = 64 * 1024;
+
+  /** Joining a longer value would hold up the event loop. */
+  private static final int MAX_ON_LOOP = 256 << 10;
 
   private final HttpRequest request;
   private final RequestEntity entity;
@@ -155,6 +162,8 @@ public final class RequestBody {
     }
     Gathered gathered = new Gathered(limit, more);
     expect(length());
+    boolean isQuick = limit.isOfValue() && length() > 0 && length() <= MAX_ON_LOOP;
+    Executor rest = isQuick ? Runnable::run : Thread::startVirtualThread;
     CompletableFuture<Bytes> whole =
         gather(gathered)
             .handleAsync(
@@ -165,7 +174,7 @@ public final class RequestBody {
                   }
                   return all.bytes();
                 },
-                Thread::startVirtualThread) // by default, Pekko's stages use the common pool
+                rest) // by default, Pekko's stages use the common pool
             .toCompletableFuture();
     return untilTheEnd(
         whole, () -> whole.completeExceptionally(new Rejection(ShutdownReplies.refused())));
@@ -177,7 +186,9 @@ public final class RequestBody {
           .withoutSizeLimit()
           .getDataBytes()
           .completionTimeout(RequestDefaults.MAX_TIMEOUT)
-          .runWith(Sink.fold(into, Gathered::add), backend.system());
+          .toMat(Sink.fold(into, Gathered::add), Keep.right())
+          .withAttributes(ActorAttributes.dispatcher(Settings.DATA_PATH))
+          .run(backend.system());
     } catch (IllegalStateException e) { // an actor system that terminates starts no stream
       return CompletableFuture.failedFuture(new Rejection(ShutdownReplies.refused()));
     }
