@@ -3,31 +3,17 @@ package dev.memdi.store;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
-import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.api.codec.Freeze;
-import dev.memdi.api.codec.OperationCodec;
-import dev.memdi.api.codec.OutcomeCodec;
-import dev.memdi.api.resharding.ReshardingCodec;
 import dev.memdi.api.resharding.ShardLifecycle;
 import dev.memdi.command.Popped;
 import dev.memdi.store.transaction.ParticipantState;
-import dev.memdi.store.transaction.TransactionCodec;
-import dev.memdi.table.Cell;
-import dev.memdi.table.Pieces;
-import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import dev.memdi.table.layered.Delta;
 import dev.memdi.table.layered.DeltaEncoder;
 import dev.memdi.table.layered.LayeredView;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.ObjIntConsumer;
-import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The whole state of a shard at one point of its log. Immutable and thread-safe. It is encoded as a
@@ -84,15 +70,6 @@ public final class ShardSnapshot {
   /** An outcome of the session in the rows before. */
   record Kept(long sequence, Outcome outcome) implements Row {}
 
-  /** Consecutive chunks with the same kind of rows. */
-  private record Section(int chunks, ObjIntConsumer<ByteWriter> encoder) {}
-
-  private record Cut(int version, List<Section> sections, long maxPieceBytes) {
-    int chunks() {
-      return Math.max(1, sections.stream().mapToInt(Section::chunks).sum());
-    }
-  }
-
   private final int shard;
   private final long index;
   private final long stamp;
@@ -100,10 +77,8 @@ public final class ShardSnapshot {
   private final List<Row> sessions;
   private final Table.View table;
   private final boolean usesCommands;
-  private final Optional<Delta> only; // what is encoded in place of the table
   private final SnapshotPages pages;
-  private final AtomicReference<@Nullable ByteWriter> spare = new AtomicReference<>();
-  private volatile @Nullable Cut cut; // computed on first use, outside the store's thread
+  private final SnapshotEncoder encoder;
 
   ShardSnapshot(
       int shard,
@@ -135,8 +110,8 @@ public final class ShardSnapshot {
     this.sessions = List.copyOf(sessions);
     this.table = table;
     this.usesCommands = usesCommands;
-    this.only = only;
     this.pages = new SnapshotPages(table);
+    this.encoder = new SnapshotEncoder(this, chunkBytes, only);
   }
 
   public int shard() {
@@ -171,12 +146,12 @@ public final class ShardSnapshot {
 
   /** At least one, so that an empty shard can be sent too. */
   public int chunkCount() {
-    return cut().chunks();
+    return encoder.count();
   }
 
   /** An upper bound for the size of a chunk with keys or elements. */
   public long maxChunkBytes() {
-    return cut().maxPieceBytes;
+    return encoder.maxPieceBytes();
   }
 
   /** See {@link Table.View#footprint}. */
@@ -186,39 +161,12 @@ public final class ShardSnapshot {
 
   /** The chunk of that number, counted from 0. */
   public Bytes chunk(int number) {
-    int usual = Math.min(chunkBytes, 1 << 20) + 256;
-    ByteWriter out =
-        Objects.requireNonNullElseGet(spare.getAndSet(null), () -> new ByteWriter(usual));
-    encodeChunk(number, out);
-    Bytes chunk = out.toBytes();
-    out.truncate(0);
-    spare.set(chunk.length() <= usual ? out : null);
-    return chunk;
+    return encoder.chunk(number);
   }
 
-  /** Writes that chunk into an empty writer. */
-  public void encodeChunk(int number, ByteWriter out) {
-    Cut where = cut();
-    if (number < 0 || number >= where.chunks()) {
-      throw new IndexOutOfBoundsException("chunk " + number + " of " + where.chunks());
-    }
-    out.putByte(where.version);
-    out.putVarint(shard);
-    out.putVarint(index);
-    out.putSigned(stamp);
-    out.putVarint(chunkBytes);
-    out.putVarint(number);
-    out.putVarint(where.chunks());
-    int rest = number;
-    for (Section section : where.sections) {
-      if (rest >= 0 && rest < section.chunks) {
-        section.encoder.accept(out, rest);
-      }
-      rest -= section.chunks;
-    }
-    CRC32C crc = new CRC32C();
-    crc.update(out.array(), 0, out.size());
-    out.putInt((int) crc.getValue());
+  /** Its chunks, for a reader that does not keep the snapshot itself. */
+  public SnapshotEncoder encoder() {
+    return encoder;
   }
 
   /**
@@ -252,117 +200,5 @@ public final class ShardSnapshot {
 
   Table.View table() {
     return table;
-  }
-
-  private static void encode(Row row, ByteWriter out) {
-    switch (row) {
-      case Transactions(ParticipantState state) -> {
-        out.putByte(state.predecessors().isEmpty() ? ROW_TRANSACTIONS : ROW_PIPELINED_TRANSACTIONS);
-        TransactionCodec.write(state, out);
-      }
-      case Frozen(Freeze freeze) -> {
-        out.putByte(ROW_FREEZE);
-        freeze.write(out);
-      }
-      case Lifecycle(ShardLifecycle lifecycle) -> {
-        out.putByte(ROW_LIFECYCLE);
-        ReshardingCodec.write(lifecycle, out);
-      }
-      case Unconfirmed(Popped popped) -> {
-        out.putByte(ROW_UNCONFIRMED);
-        OperationCodec.writeCall(popped.step().call(), out);
-      }
-      case Closed(long incarnation) -> {
-        out.putByte(ROW_CLOSED);
-        out.putLong(incarnation);
-      }
-      case Session(long incarnation, long floor) -> {
-        out.putByte(ROW_SESSION);
-        out.putLong(incarnation);
-        out.putSigned(floor);
-      }
-      case Kept(long sequence, Outcome outcome) -> {
-        out.putByte(ROW_KEPT);
-        out.putSigned(sequence);
-        OutcomeCodec.write(outcome, out);
-      }
-    }
-  }
-
-  private static void encode(StoredValue stored, boolean isElement, ByteWriter out) {
-    byte[] cell = stored.cell();
-    out.putByte(isElement ? ROW_ELEMENT : stored.hasElements() ? ROW_COLLECTION : ROW_KEY);
-    out.putVarint(Cell.keyLength(cell));
-    out.putRaw(cell, Cell.keyAt(cell), Cell.keyLength(cell));
-    out.putVarint(stored.length());
-    out.putRaw(cell, Cell.valueAt(cell), stored.length());
-    out.putVarint(stored.revision());
-    // Most keys have no deadline, which takes a single byte.
-    out.putBoolean(stored.hasDeadline());
-    if (stored.hasDeadline()) {
-      out.putSigned(stored.deadline());
-    }
-  }
-
-  private Cut cut() {
-    Cut known = cut;
-    if (known == null) {
-      known = only.map(this::cutDelta).orElseGet(this::cutTable);
-      cut = known;
-    }
-    return known;
-  }
-
-  private Cut cutTable() {
-    Pieces elements = table.elementPieces(chunkBytes);
-    Pieces keys = table.keyPieces(chunkBytes);
-    return new Cut(
-        usesCommands ? WITH_COMMANDS : elements.count() == 0 ? PLAIN : WITH_COLLECTIONS,
-        List.of(cutSessions(), section(keys, false), section(elements, true)),
-        Math.max(keys.maxWeight(), elements.maxWeight()));
-  }
-
-  private static Section section(Pieces pieces, boolean ofElements) {
-    return new Section(
-        pieces.count(),
-        (out, piece) -> pieces.visit(piece, stored -> encode(stored, ofElements, out)));
-  }
-
-  private Cut cutDelta(Delta delta) {
-    DeltaEncoder encoder = new DeltaEncoder(delta, chunkBytes);
-    Section pieces =
-        new Section(
-            encoder.count(),
-            (out, piece) -> {
-              out.putByte(ROW_DELTA);
-              encoder.encode(piece, out);
-            });
-    return new Cut(
-        usesCommands ? WITH_COMMANDS_AND_DELTA : WITH_DELTA,
-        List.of(cutSessions(), pieces),
-        Long.MAX_VALUE);
-  }
-
-  private Section cutSessions() {
-    List<Integer> starts = new ArrayList<>();
-    ByteWriter row = new ByteWriter();
-    long size = 0;
-    for (int i = 0; i < sessions.size(); i++) {
-      encode(sessions.get(i), row);
-      if (i == 0 || size + row.size() > chunkBytes) {
-        starts.add(i);
-        size = 0;
-      }
-      size += row.size();
-      row.truncate(0);
-    }
-    int chunks = starts.size();
-    starts.add(sessions.size());
-    return new Section(
-        chunks,
-        (out, piece) ->
-            sessions
-                .subList(starts.get(piece), starts.get(piece + 1))
-                .forEach(one -> encode(one, out)));
   }
 }

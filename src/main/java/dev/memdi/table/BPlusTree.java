@@ -90,6 +90,19 @@ public final class BPlusTree implements RankedCells {
       root.scan(visitor);
     }
 
+    /** The entries from that rank on. The result retains no node of the earlier ones. */
+    View from(long rank) {
+      BPlusTree rest = new BPlusTree();
+      root.scan(
+          rank,
+          first -> {
+            rest.root = root;
+            rest.removeRange(new byte[0], Cell.key(first.cell()));
+            return false;
+          });
+      return rest.view();
+    }
+
     /**
      * The end of a piece that starts at {@code rank}: it weighs at most {@code limit}, or consists
      * of a single heavier entry.

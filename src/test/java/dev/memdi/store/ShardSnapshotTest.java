@@ -11,6 +11,8 @@ import dev.memdi.api.Result;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.command.RandomCalls;
 import dev.memdi.table.MemoryTable;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.Arrays;
@@ -88,6 +90,47 @@ class ShardSnapshotTest {
     assertThat(page.entries().getFirst().ttl()).contains(Duration.ofMillis(990));
     assertThat(snapshot.page(0, 1, snapshot.stampMillis() + 10).entries())
         .isEmpty(); // of "a" alone
+  }
+
+  @Test
+  void droppingChunksLeavesTheLaterOnesAndTheTableAsTheyWere() {
+    for (int i = 0; i < 3000; i++) {
+      String command = "HSET h%d f%d %s".formatted(i % 7, i, "v".repeat(1 + i % 400));
+      shard.apply(new Operation.Steps(List.of(), List.of(RandomCalls.of(command))));
+      shard.apply(set("more " + i, "value"));
+    }
+    for (int chunkBytes : List.of(100, 3000, 100_000)) {
+      ShardSnapshot snapshot = shard.capture(chunkBytes);
+      SnapshotEncoder saving = snapshot.forDisk().encoder();
+      for (int i = 0; i < saving.count(); i++) {
+        assertThat(saving.chunk(i)).isEqualTo(snapshot.chunk(i));
+        saving.dropBefore(i + 1);
+      }
+      assertThat(StateMachines.digest(snapshot)).isEqualTo(StateMachines.digest(shard.state));
+    }
+  }
+
+  @Test
+  void droppedChunksRetainNoReplacedValues() {
+    for (int i = 0; i < 1000; i++) {
+      shard.apply(set("more " + i, "value"));
+    }
+    SnapshotEncoder saving = shard.capture(500).forDisk().encoder();
+    var first = new WeakReference<>(cellOf("key 0"));
+    var last = new WeakReference<>(cellOf("more 999"));
+    shard.apply(set("key 0", "new"));
+    shard.apply(set("more 999", "new"));
+
+    saving.dropBefore(saving.count() / 2);
+    System.gc();
+
+    assertThat(first.get()).isNull();
+    assertThat(last.get()).isNotNull();
+    Reference.reachabilityFence(saving);
+  }
+
+  private byte[] cellOf(String name) {
+    return shard.state.cached().keys().get(key(name).bytes().array()).cell();
   }
 
   @Test

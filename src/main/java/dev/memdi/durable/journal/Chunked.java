@@ -16,8 +16,11 @@ public record Chunked(Object head, Chunks chunks) {
     /** The chunk of that number, counted from 0; returns the same bytes at each call. */
     Bytes chunk(int number);
 
-    /** The same bytes from the start of an array, which may be that of the empty {@code reused}. */
-    default ByteBuffer chunk(int number, ByteWriter reused) {
+    /**
+     * The same bytes from the start of an array, which may be that of the empty {@code reused}.
+     * This chunk and the earlier ones can't be read again, so that their memory may be freed.
+     */
+    default ByteBuffer take(int number, ByteWriter reused) {
       return ByteBuffer.wrap(chunk(number).array());
     }
 

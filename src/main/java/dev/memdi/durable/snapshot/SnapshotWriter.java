@@ -47,7 +47,7 @@ final class SnapshotWriter {
 
   /** Writes a chunk, and returns its size before compression. */
   int chunk(Chunked.Chunks from, int number) throws IOException {
-    ByteBuffer chunk = from.chunk(number, reused);
+    ByteBuffer chunk = from.take(number, reused);
     append(SnapshotFrame.encode(SnapshotFrame.KIND_CHUNK, frames++, chunk, level, buffer));
     reused.truncate(0);
     reused = chunk.limit() > MAX_REUSED ? new ByteWriter() : reused;

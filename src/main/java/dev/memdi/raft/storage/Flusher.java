@@ -2,7 +2,6 @@ package dev.memdi.raft.storage;
 
 import dev.memdi.config.RaftSettings;
 import dev.memdi.store.PublishedTable;
-import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.Store;
 import dev.memdi.table.layered.Delta;
 import dev.memdi.table.layered.FlushRules;
@@ -80,8 +79,7 @@ public final class Flusher {
   }
 
   /** The log has got a snapshot to save. */
-  void saving(long ticket, ShardSnapshot snapshot) {
-    Delta delta = snapshot.delta().orElseThrow();
+  void saving(long ticket, Delta delta) {
     saving.put(ticket, delta);
     if (!rules.flushesAfterSave()) {
       flush(delta);

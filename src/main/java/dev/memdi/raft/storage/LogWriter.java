@@ -20,7 +20,9 @@ import dev.memdi.raft.environment.CacheBudget;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.ReplicaListener;
 import dev.memdi.store.ShardSnapshot;
+import dev.memdi.store.SnapshotEncoder;
 import dev.memdi.store.capacity.DataMemory;
+import dev.memdi.table.layered.Delta;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,20 +52,26 @@ public final class LogWriter {
   private static final long MAX_POSTPONED = 512 << 20;
 
   /** A snapshot as the log stores it. */
-  public record Chunks(ShardSnapshot snapshot, boolean isAwaited) implements Chunked.Chunks {
+  public record Chunks(SnapshotEncoder encoder, Optional<Delta> delta, boolean isAwaited)
+      implements Chunked.Chunks {
+    public static Chunks of(ShardSnapshot snapshot, boolean isAwaited) {
+      return new Chunks(snapshot.forDisk().encoder(), snapshot.delta(), isAwaited);
+    }
+
     @Override
     public int count() {
-      return snapshot.chunkCount();
+      return encoder.count();
     }
 
     @Override
     public Bytes chunk(int number) {
-      return snapshot.chunk(number);
+      return encoder.chunk(number);
     }
 
     @Override
-    public ByteBuffer chunk(int number, ByteWriter reused) {
-      snapshot.encodeChunk(number, reused);
+    public ByteBuffer take(int number, ByteWriter reused) {
+      encoder.encode(number, reused);
+      encoder.dropBefore(number + 1);
       return ByteBuffer.wrap(reused.array(), 0, reused.size());
     }
 
@@ -372,7 +380,7 @@ public final class LogWriter {
     onDisk.begun(head.log().baseIndex());
     listener.saving(shard, true);
     headCopiesBytes = copiesOf(head.log().bytes());
-    return new Chunked(head, new Chunks(snapshot.forDisk(), isAwaited));
+    return new Chunked(head, Chunks.of(snapshot, isAwaited));
   }
 
   /**
@@ -414,8 +422,8 @@ public final class LogWriter {
       return writeAhead.done(next.get().ticket());
     }
     if (next.isPresent()) {
-      if (next.get().snapshot().map(Chunked::chunks).orElse(null) instanceof Chunks(var saved, _)) {
-        flusher.ifPresent(it -> it.saving(next.get().ticket(), saved));
+      if (next.get().snapshot().map(Chunked::chunks).orElse(null) instanceof Chunks saved) {
+        flusher.ifPresent(it -> it.saving(next.get().ticket(), saved.delta().orElseThrow()));
       }
       written.writes(next.get());
       log.tell(command(next.get()));

@@ -42,6 +42,9 @@ final class ScannedPieces implements Pieces {
   }
 
   @Override
+  public void dropBefore(int piece) {} // the rows are on disk
+
+  @Override
   public int count() {
     return Math.toIntExact(Math.ceilDiv(weight, pieceBytes));
   }

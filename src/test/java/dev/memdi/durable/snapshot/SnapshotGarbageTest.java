@@ -66,13 +66,14 @@ class SnapshotGarbageTest {
   void saveAndVerificationReuseTheirArrays(@TempDir Path folder) throws IOException {
     var head = new SnapshotRun.Sample(1, snapshot.chunkCount(), 0).snapshot();
     var settings = new SnapshotSettings(folder, 1, 4 << 20, 0, false);
-    Optional<Chunked.Chunks> chunks = Optional.of(new LogWriter.Chunks(snapshot, false));
     try (Disk disk = FileDisk.open(folder)) {
       Pass save =
-          () ->
-              SnapshotRun.finish(
-                  new SnapshotSave(
-                      disk, head, chunks, settings, new SnapshotRun.Heard(), Pace.full()));
+          () -> {
+            Optional<Chunked.Chunks> chunks = Optional.of(LogWriter.Chunks.of(snapshot, false));
+            SnapshotRun.finish(
+                new SnapshotSave(
+                    disk, head, chunks, settings, new SnapshotRun.Heard(), Pace.full()));
+          };
       assertThat(garbageOf(save)).isLessThan(0.25);
     }
   }
