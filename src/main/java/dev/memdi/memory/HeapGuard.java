@@ -23,7 +23,7 @@ public final class HeapGuard {
   /** Smaller requests are never refused, so that clients can still read and delete. */
   public static final int SMALL = 64 << 10;
 
-  static final double NEARLY_FULL = 0.9;
+  public static final double NEARLY_FULL = 0.9;
 
   /** A concurrent GC cycle leaves garbage, so two must exceed this share to close connections. */
   private static final double CRITICAL = 0.95;

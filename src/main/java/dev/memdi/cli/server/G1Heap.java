@@ -105,6 +105,11 @@ public final class G1Heap implements IdleHeap.Heap, MarkingPacer.Heap {
     return old.getUsage().getUsed();
   }
 
+  @Override
+  public long maxBytes() {
+    return Runtime.getRuntime().maxMemory();
+  }
+
   /** Returns after the concurrent GC cycle, which resizes the heap. */
   @Override
   public long mark(int maxFreePercent) {

@@ -20,9 +20,17 @@ final class MarkingPacer {
 
   private static final long MAX_HEADROOM = 96 << 20;
 
+  /**
+   * Above this share of the largest heap, G1 marks by itself. A further cycle would cancel the
+   * collections that free the garbage, and end in a full collection.
+   */
+  private static final double MAX_SHARE = 0.8;
+
   /** The old generation of this process. */
   interface Heap {
     long oldBytes();
+
+    long maxBytes();
 
     /**
      * Finds the garbage, which the next young collections remove, and shrinks the heap to that
@@ -48,7 +56,10 @@ final class MarkingPacer {
   void check(long nowNanos) {
     long used = heap.oldBytes();
     liveBytes = Math.min(liveBytes, used);
-    if (used - liveBytes > Math.max(MIN_GROWTH, liveBytes / 5) && nowNanos - restsUntil >= 0) {
+    long highest = (long) (MAX_SHARE * heap.maxBytes());
+    // In a small heap, what G1's own threshold leaves would not last for a cycle.
+    long growth = Math.min(Math.max(MIN_GROWTH, liveBytes / 5), (highest - liveBytes) / 2);
+    if (used - liveBytes > growth && used <= highest && nowNanos - restsUntil >= 0) {
       restsUntil = nowNanos + (1 + REST) * heap.mark(maxFreePercent(used, nowNanos));
       markedAt = nowNanos;
       liveBytes = heap.oldBytes();

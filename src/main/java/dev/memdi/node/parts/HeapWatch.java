@@ -39,20 +39,24 @@ public final class HeapWatch implements NotificationListener {
           .filter(pool -> pool.getType() == MemoryType.HEAP)
           .toList();
   private final AtomicBoolean collecting = new AtomicBoolean();
-  private final AtomicLong collections = new AtomicLong(MIXED_COLLECTIONS); // since its own last
   private volatile long restsUntil;
 
-  private HeapWatch(HeapGuard guard, Clock clock) {
+  // Since its own last collection, or since the heap has become nearly full.
+  private final AtomicLong collections = new AtomicLong();
+  private volatile long countsSince;
+
+  HeapWatch(HeapGuard guard, Clock clock) {
     this.guard = guard;
     this.clock = clock;
     this.restsUntil = clock.nanos();
+    this.countsSince = restsUntil;
   }
 
   /** Watches until the actor system has stopped. */
   public static void start(ActorSystem<?> system, HeapGuard guard, Clock clock) {
     HeapWatch watch = new HeapWatch(guard, clock);
     boolean concurrent = collectsConcurrently();
-    guard.start(clock::nanos, concurrent ? watch::collectUnlessRecent : () -> {});
+    guard.start(clock::nanos, concurrent ? watch::collectIfDue : () -> {});
     if (concurrent) { // else garbage would delay each large message
       Transfers.of(system).receiveIf(watch::hasMemoryForCopies);
     }
@@ -90,15 +94,26 @@ public final class HeapWatch implements NotificationListener {
         (complete ? pools.stream() : outsideEden())
             .mapToLong(it -> used(after, it.getName()))
             .sum();
+    measured(used, Runtime.getRuntime().maxMemory(), complete);
+  }
+
+  void measured(long used, long max, boolean complete) {
     collections.incrementAndGet();
-    long max = Runtime.getRuntime().maxMemory();
     if (used == 0) {
       return; // the pauses of ZGC and Shenandoah report nothing
-    } else if (complete) {
+    } else if (used <= HeapGuard.NEARLY_FULL * max) {
+      countAnew();
+    }
+    if (complete) {
       guard.collected(used, max, true);
     } else {
       guard.bounded(used, max);
     }
+  }
+
+  private void countAnew() {
+    collections.set(0);
+    countsSince = clock.nanos();
   }
 
   private static long used(Map<String, MemoryUsage> all, String pool) {
@@ -115,7 +130,7 @@ public final class HeapWatch implements NotificationListener {
     return outsideEden().mapToLong(pool -> pool.getUsage().getUsed()).sum();
   }
 
-  private boolean hasMemoryForCopies(long bytes) {
+  boolean hasMemoryForCopies(long bytes) {
     boolean fits =
         usedNow() + (MessageCopies.AT_ONCE + 1) * bytes <= Runtime.getRuntime().maxMemory();
     if (!fits) {
@@ -124,14 +139,19 @@ public final class HeapWatch implements NotificationListener {
     return fits;
   }
 
-  /**
-   * G1 frees scattered garbage in the collections after a concurrent GC cycle. A new one cancels
-   * these.
-   */
-  private void collectUnlessRecent() {
-    if (collections.get() >= MIXED_COLLECTIONS || clock.nanos() - restsUntil > MAX_REST.toNanos()) {
+  private void collectIfDue() {
+    if (isCollectionDue()) {
       collectSoon();
     }
+  }
+
+  /**
+   * G1 frees scattered garbage in the collections after a concurrent GC cycle, and starts one by
+   * itself before the heap is nearly full. A new cycle would cancel these collections.
+   */
+  boolean isCollectionDue() {
+    return collections.get() >= MIXED_COLLECTIONS
+        || clock.nanos() - countsSince > MAX_REST.toNanos();
   }
 
   private void collectSoon() {
@@ -144,7 +164,7 @@ public final class HeapWatch implements NotificationListener {
     long begun = clock.nanos();
     System.gc();
     long ended = clock.nanos();
-    collections.set(0);
+    countAnew();
     guard.collected(usedNow(), Runtime.getRuntime().maxMemory(), false);
     restsUntil = ended + Math.max(MIN_REST.toNanos(), REST_FACTOR * (ended - begun));
     collecting.set(false);

@@ -23,6 +23,11 @@ final class MarkingPacerTest {
             }
 
             @Override
+            public long maxBytes() {
+              return 10_000L << 20;
+            }
+
+            @Override
             public long mark(int maxFreePercent) {
               freePercents.add(maxFreePercent);
               markedAt.add(mebibytes);
@@ -43,6 +48,20 @@ final class MarkingPacerTest {
     use(1100, 1300, 1500, 1600, 1800, 1900, 2000);
 
     assertThat(markedAt).containsExactly(1300L, 1600L, 2000L);
+  }
+
+  @Test
+  void leavesANearlyFullHeapToTheCollector() {
+    use(5000, 8100, 9000, 5000, 7900);
+
+    assertThat(markedAt).containsExactly(5000L, 7900L);
+  }
+
+  @Test
+  void marksHalfwayToANearlyFullHeapAtTheLatest() {
+    use(7000, 7500, 7501);
+
+    assertThat(markedAt).containsExactly(7000L, 7501L);
   }
 
   @Test

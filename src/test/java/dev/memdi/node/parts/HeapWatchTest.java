@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Clock;
 import dev.memdi.api.codec.MessageCopies;
 import dev.memdi.config.Settings;
+import dev.memdi.edge.http.data.ManualClock;
 import dev.memdi.memory.Accounts;
 import dev.memdi.memory.HeapGuard;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.Method;
+import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,7 +56,7 @@ class HeapWatchTest {
 
   /** A node asks only with a concurrent collector, which the JVM of the tests lacks. */
   @Test
-  void messageIsReceivedOnlyIfItsCopiesFitIntoTheHeap() throws ReflectiveOperationException {
+  void messageIsReceivedOnlyIfItsCopiesFitIntoTheHeap() {
     Clock backwards = // so that the watch rests, and starts no collection
         new Clock() {
           private long nanos;
@@ -71,15 +71,37 @@ class HeapWatchTest {
             return 0;
           }
         };
-    Constructor<HeapWatch> constructor =
-        HeapWatch.class.getDeclaredConstructor(HeapGuard.class, Clock.class);
-    constructor.setAccessible(true);
-    HeapWatch watch = constructor.newInstance(Accounts.ample().guard(), backwards);
-    Method fits = HeapWatch.class.getDeclaredMethod("hasMemoryForCopies", long.class);
-    fits.setAccessible(true);
+    HeapWatch watch = new HeapWatch(Accounts.ample().guard(), backwards);
     long share = Runtime.getRuntime().maxMemory() / (MessageCopies.AT_ONCE + 1);
 
-    assertThat(fits.invoke(watch, 1L << 20)).isEqualTo(true);
-    assertThat(fits.invoke(watch, share + 1)).isEqualTo(false);
+    assertThat(watch.hasMemoryForCopies(1L << 20)).isTrue();
+    assertThat(watch.hasMemoryForCopies(share + 1)).isFalse();
+  }
+
+  @Test
+  void collectionIsDueOnlyIfTheHeapStaysNearlyFull() {
+    ManualClock clock = new ManualClock();
+    HeapWatch watch = new HeapWatch(Accounts.ample().guard(), clock);
+    for (int cycle = 0; cycle < 3; cycle++) {
+      clock.advance(Duration.ofMinutes(1));
+      watch.measured(70, 100, false);
+      for (int i = 0; i < 11; i++) {
+        watch.measured(93, 100, false);
+        assertThat(watch.isCollectionDue()).isFalse();
+      }
+    }
+
+    watch.measured(93, 100, false);
+    assertThat(watch.isCollectionDue()).isTrue();
+  }
+
+  @Test
+  void collectionIsDueIfANearlyFullHeapHasNoneForLong() {
+    ManualClock clock = new ManualClock();
+    HeapWatch watch = new HeapWatch(Accounts.ample().guard(), clock);
+    watch.measured(93, 100, true);
+    clock.advance(Duration.ofMinutes(1));
+
+    assertThat(watch.isCollectionDue()).isTrue();
   }
 }
