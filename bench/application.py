@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What an application sends, on memdi with default settings and on Valkey with the same durability.
 
-    bench/application.py [--only PART[,PART...]] [--out bench/results/application-DATE.json]
+    bench/application.py [--only PART[,PART...]] [--other FOLDER] [--out bench/results/application-DATE.json]
 
 The mix has 55 % GET, 10 % MGET of ten keys, 15 % SET ... EX, 10 % a rate limiter's script, and 10 % transactions as
 sessions and queues send them. There are 50 connections, and a million keys with values of 200 bytes. Valkey has two
@@ -10,6 +10,8 @@ replicas and `appendfsync always`, and WAITAOF follows each write. So both have 
 parts: cluster   three nodes: the first 20 s, each work at the primary, a fixed rate, the mix at another node, BullMQ
        restarts  the same nodes at a third of their rate: a rolling restart, and kill -9 of the primary
        shards    the mix on three nodes with eight shards
+
+--other FOLDER also compares the mix with that of another build.
 
 The systems take turns, since the speed of a shared machine drifts. Each figure is that of the round with the median ratio.
 A turn begins when both systems are idle, since one's snapshot or collection would otherwise slow the other.
@@ -188,6 +190,12 @@ def of_three_nodes(folder, parts, running, args):
     if parts & {"cluster", "restarts"}:
         memdi = prepared(started(Memdi(folder, ["--warm-up", args.node_warm_up] * bool(args.node_warm_up)), running))
         found |= cluster(client, memdi, valkey, first_seconds, args) if "cluster" in parts else {}
+        if args.other:
+            other = started(Memdi(folder, number=2, root=os.path.abspath(args.other)), running)
+            client.prepare(other, args.warm)
+            found |= compare("mix, to the other build in place of Valkey", memdi, other, 2 * args.rounds - 1,
+                             lambda it: client.run(it, "mix", TURN_SECONDS))
+            end(other)
         found |= restarts(client, memdi) if "restarts" in parts else {}
         end(memdi)
     if "shards" in parts:
@@ -205,6 +213,7 @@ def main():
     parser.add_argument("--rounds", type=int, default=5)
     parser.add_argument("--warm", type=int, default=90, help="the seconds of load after the keys are set")
     parser.add_argument("--node-warm-up", help="for cluster and restarts: the nodes' --warm-up, such as 10s")
+    parser.add_argument("--other", metavar="FOLDER", help="for cluster and restarts: another build")
     parser.add_argument("--out", help="a file for the result")
     args = parser.parse_args()
     parts = set(args.only.split(","))

@@ -7,11 +7,11 @@ One client sends one request at a time to one node. The first column is the Redi
 in microseconds. The others are ratios to it, from the round with the median ratio. CPU time is that of the node without
 its compilers; for an embedded node it includes the caller. RocksDB's log is written without waiting for an fsync.
 
-Each case is first warmed until the compilers have little to do. JSON and search are compared with the plain command
-that moves as many bytes. --only matches "ROW, COLUMN".
+Each case is first warmed, for 15,000 requests and until the compilers have little to do, or for at most --warm.
+JSON and search are compared with the plain command that moves as many bytes. --only matches "ROW, COLUMN".
 It needs a built checkout and Linux, and takes about ten minutes.
 """
-import argparse, json, os, re, subprocess, tempfile, time
+import argparse, collections, json, os, re, subprocess, tempfile, time
 
 from cluster import ROOT
 from loads import java, median_round
@@ -26,6 +26,7 @@ KEYSPACES = """memdi.keyspaces = [
 ]
 """
 GRPC, KEYS = 4271, 100
+DRILL = 15000  # requests, after which the second compiler has seen code that runs once in each
 SMALL, MEDIUM, LARGE = (noise(length).decode() for length in (100, 1000, 100000))
 
 
@@ -76,7 +77,7 @@ class Clients:
     """bench/peers/Ways.java, which stays up. The embedded node runs in it."""
 
     def __init__(self, node, folder):
-        self.node, self.rates, self.is_warm = node, {}, False
+        self.node, self.rates, self.sent, self.is_warm = node, {}, collections.Counter(), False
         settings = ["cluster.expect=1", "cluster.replicas=1", "cluster.host=127.0.0.1", "cluster.port=26691",
                     "node.http.enabled=off", "log.level=WARN"]
         self.process = subprocess.Popen(
@@ -104,7 +105,8 @@ class Clients:
         found, threads = costs.since(count)
         self.rates[way, commands] = 1e6 / found["cpu_us"]
         compiling = sum(thread["cpu_us"] for name, thread in threads.items() if "Compiler" in name)
-        self.is_warm = compiling < found["cpu_us"] / 5
+        self.sent[way, commands] += count
+        self.is_warm = compiling < found["cpu_us"] / 5 and self.sent[way, commands] >= DRILL
         return found["cpu_us"]
 
 
