@@ -55,11 +55,12 @@ final class MarkingPacer {
   /** Call it after collections, on one thread. */
   void check(long nowNanos) {
     long used = heap.oldBytes();
-    liveBytes = Math.min(liveBytes, used);
     long highest = (long) (MAX_SHARE * heap.maxBytes());
+    liveBytes = used > highest ? used : Math.min(liveBytes, used);
     // In a small heap, what G1's own threshold leaves would not last for a cycle.
     long growth = Math.min(Math.max(MIN_GROWTH, liveBytes / 5), (highest - liveBytes) / 2);
-    if (used - liveBytes > growth && used <= highest && nowNanos - restsUntil >= 0) {
+    boolean paysOff = growth >= Math.min(MIN_GROWTH, heap.maxBytes() / 20);
+    if (paysOff && used - liveBytes > growth && nowNanos - restsUntil >= 0) {
       restsUntil = nowNanos + (1 + REST) * heap.mark(maxFreePercent(used, nowNanos));
       markedAt = nowNanos;
       liveBytes = heap.oldBytes();

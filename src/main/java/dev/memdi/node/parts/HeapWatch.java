@@ -34,6 +34,7 @@ public final class HeapWatch implements NotificationListener {
 
   private final HeapGuard guard;
   private final Clock clock;
+  private final boolean isG1;
   private final List<MemoryPoolMXBean> pools =
       ManagementFactory.getMemoryPoolMXBeans().stream()
           .filter(pool -> pool.getType() == MemoryType.HEAP)
@@ -41,11 +42,12 @@ public final class HeapWatch implements NotificationListener {
   private final AtomicBoolean collecting = new AtomicBoolean();
   private volatile long restsUntil;
 
-  // Since its own last collection, or since the heap has become nearly full.
+  // Since its own last collection, or since G1's heap has become nearly full.
   private final AtomicLong collections = new AtomicLong();
   private volatile long countsSince;
 
-  HeapWatch(HeapGuard guard, Clock clock) {
+  HeapWatch(HeapGuard guard, Clock clock, boolean isG1) {
+    this.isG1 = isG1;
     this.guard = guard;
     this.clock = clock;
     this.restsUntil = clock.nanos();
@@ -54,7 +56,7 @@ public final class HeapWatch implements NotificationListener {
 
   /** Watches until the actor system has stopped. */
   public static void start(ActorSystem<?> system, HeapGuard guard, Clock clock) {
-    HeapWatch watch = new HeapWatch(guard, clock);
+    HeapWatch watch = new HeapWatch(guard, clock, JvmOptions.isOn("UseG1GC"));
     boolean concurrent = collectsConcurrently();
     guard.start(clock::nanos, concurrent ? watch::collectIfDue : () -> {});
     if (concurrent) { // else garbage would delay each large message
@@ -101,7 +103,7 @@ public final class HeapWatch implements NotificationListener {
     collections.incrementAndGet();
     if (used == 0) {
       return; // the pauses of ZGC and Shenandoah report nothing
-    } else if (used <= HeapGuard.NEARLY_FULL * max) {
+    } else if (isG1 && used <= HeapGuard.NEARLY_FULL * max) {
       countAnew();
     }
     if (complete) {

@@ -52,9 +52,9 @@ final class MarkingPacerTest {
 
   @Test
   void leavesANearlyFullHeapToTheCollector() {
-    use(5000, 8100, 9000, 5000, 7900);
+    use(5000, 8100, 9000, 8400, 7950, 7999, 5000, 6100);
 
-    assertThat(markedAt).containsExactly(5000L, 7900L);
+    assertThat(markedAt).containsExactly(5000L, 6100L);
   }
 
   @Test

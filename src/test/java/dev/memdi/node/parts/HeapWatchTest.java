@@ -71,7 +71,7 @@ class HeapWatchTest {
             return 0;
           }
         };
-    HeapWatch watch = new HeapWatch(Accounts.ample().guard(), backwards);
+    HeapWatch watch = new HeapWatch(Accounts.ample().guard(), backwards, true);
     long share = Runtime.getRuntime().maxMemory() / (MessageCopies.AT_ONCE + 1);
 
     assertThat(watch.hasMemoryForCopies(1L << 20)).isTrue();
@@ -81,7 +81,7 @@ class HeapWatchTest {
   @Test
   void collectionIsDueOnlyIfTheHeapStaysNearlyFull() {
     ManualClock clock = new ManualClock();
-    HeapWatch watch = new HeapWatch(Accounts.ample().guard(), clock);
+    HeapWatch watch = new HeapWatch(Accounts.ample().guard(), clock, true);
     for (int cycle = 0; cycle < 3; cycle++) {
       clock.advance(Duration.ofMinutes(1));
       watch.measured(70, 100, false);
@@ -96,9 +96,19 @@ class HeapWatchTest {
   }
 
   @Test
+  void otherCollectorsGetNoSuchDelay() {
+    HeapWatch watch = new HeapWatch(Accounts.ample().guard(), new ManualClock(), false);
+    for (int i = 0; i < 12; i++) {
+      watch.measured(70, 100, false);
+    }
+
+    assertThat(watch.isCollectionDue()).isTrue();
+  }
+
+  @Test
   void collectionIsDueIfANearlyFullHeapHasNoneForLong() {
     ManualClock clock = new ManualClock();
-    HeapWatch watch = new HeapWatch(Accounts.ample().guard(), clock);
+    HeapWatch watch = new HeapWatch(Accounts.ample().guard(), clock, true);
     watch.measured(93, 100, true);
     clock.advance(Duration.ofMinutes(1));
 
