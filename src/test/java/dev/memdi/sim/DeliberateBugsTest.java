@@ -30,9 +30,9 @@ class DeliberateBugsTest {
       truncates entries that match the leader's | is told to replace committed index | 1
       votes although it has just answered a leader with a lease | LeasesNeverOverlap | 17
       trusts its lease while leadership is transferred | LeasesNeverOverlap | 4
-      trusts its lease for longer than its voters withhold their votes | LeasesNeverOverlap | 3
+      trusts its lease for longer than its voters withhold their votes | LeasesNeverOverlap | 14
       answers reads without confirming that it is still the leader | Linearizability | 10
-      answers reads before the term's first commit | Linearizability | 40
+      answers reads before the term's first commit | Linearizability | 44
       serves direct reads from a table that lags behind the commit index | Linearizability | 1
       leaves the members out of snapshots | MembersAgree | 1
       rejoins empty under its old identity | NoIdentityTwice | 0
@@ -48,19 +48,19 @@ class DeliberateBugsTest {
       runs steps although a watched key has changed | Linearizability | 1
       does repeated steps twice | Linearizability | 0
       does half of a batch among its steps | Linearizability | 1
-      answers reads while it replays its log | Linearizability | 2
+      answers reads while it replays its log | Linearizability | 3
       sends its vote before the vote is durable | NoIdentityTwice | 0
       does not persist its vote | NoIdentityTwice | 1
-      acknowledges entries before they are on its disk | CommittedNeverLost | 15
-      does not persist that entries were replaced | the cluster does not recover | 25
+      acknowledges entries before they are on its disk | CommittedNeverLost | 82
+      does not persist that entries were replaced | the cluster does not recover | 68
       keeps a snapshot without its term and its vote | NoIdentityTwice | 1
       keeps a snapshot without its members | the cluster does not recover | 1
       votes although it may have forgotten what it acknowledged | NoVoteAfterAmnesia | 0
       flushes a delta before its snapshot is saved | StoresStayIntact | 1
       drops flushed cells without a sync | StoresStayIntact | 0
-      drops a cell that is newer than the flushed one | AppliedPrefixesAgree | 0
+      drops a cell that is newer than the flushed one | AppliedPrefixesAgree | 1
       flushes no tombstones | StoresStayIntact | 2
-      deletes a store before a saved snapshot names its successor | StoresStayIntact | 2
+      deletes a store before a saved snapshot names its successor | StoresStayIntact | 4
       """;
 
   private static Stream<PlantedBug> table() {
