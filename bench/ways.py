@@ -19,7 +19,8 @@ from systems import OneMemdi, end
 from wide_cases import noise
 from write_cost import Costs
 
-KEYSPACES = """memdi.keyspaces = [
+KEYSPACES = """pekko.http.server.idle-timeout = 1h  # a connection waits for the turns of all others
+memdi.keyspaces = [
   { name = default, durability = memory }
   { name = leaderless, mode = leaderless, durability = memory }
   { name = rocksdb, engine = rocksdb, durability = async }
