@@ -53,6 +53,18 @@ public sealed interface ElementEdit {
   }
 
   /**
+   * Changes elements of an existing collection, in the layout that its type stores. Only a standby
+   * uses it. A field loses its TTL. Returns {@link Result.Counted}: 1.
+   */
+  @Internal
+  record Patch(int part, List<Element> elements, List<Bytes> removed) implements ElementEdit {
+    public Patch {
+      elements = List.copyOf(elements);
+      removed = List.copyOf(removed);
+    }
+  }
+
+  /**
    * Adds elements of a backup, in the layout that the commands of their type store. Only a restore
    * may use it. Returns {@link Result.Counted}: 1, or 0 if the key does not exist afterwards.
    *

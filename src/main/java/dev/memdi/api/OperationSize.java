@@ -81,6 +81,7 @@ public final class OperationSize {
     return switch (edit) {
       case ElementEdit.Put put -> ofElements(put.elements());
       case ElementEdit.Restore restore -> ofElements(restore.elements());
+      case ElementEdit.Patch patch -> ofElements(patch.elements()) + ofNames(patch.removed());
       case ElementEdit.Remove(List<Bytes> names) -> ofNames(names);
       case ElementEdit.Take ignored -> BASE;
       case ElementEdit.Retime ignored -> BASE;

@@ -25,6 +25,7 @@ public enum RefusalKind {
   DENIED("access denied: ", ""),
   NO_KEYSPACE("there is no keyspace ", ""),
   FROZEN("the keyspace is frozen", ""),
+  STANDBY("this cluster is a standby", ""),
   WRONG_TYPE("wrong type", ""),
   NEEDS_LEADER("", " needs a leader: use a keyspace that is not leaderless"),
   SIBLINGS("", " versions: read them all, and write with their context"),

@@ -140,6 +140,7 @@ public final class CommandException extends RuntimeException {
       case DENIED -> "NOPERM " + invalid.message();
       case NEEDS_LEADER -> "NEEDLEADER " + invalid.message();
       case FROZEN -> "FROZEN " + invalid.message();
+      case STANDBY -> "READONLY " + invalid.message();
       case SIBLINGS -> "SIBLINGS " + invalid.message();
       case NEEDS_CONTEXT -> "NEEDCONTEXT " + invalid.message();
       default -> invalid.commandError().orElseGet(() -> "ERR " + invalid.message());

@@ -29,6 +29,11 @@ import org.jspecify.annotations.Nullable;
  * overrides the configuration file.
  */
 public final class LiveSettings implements Supplier<Settings> {
+  /**
+   * The setting that {@code memdi standby} turns to {@code yes}, and its promotion to {@code no}.
+   */
+  public static final String STANDBY = "memdi.redis.standby";
+
   /** Each node keeps the cluster's settings in its heap, and rewrites their file at each change. */
   private static final int MAX_VALUE_LENGTH = 1024;
 
@@ -206,6 +211,11 @@ public final class LiveSettings implements Supplier<Settings> {
     InForce present = inForce; // a new keyspace may serve before its settings are known here
     boolean isKnown = keyspace.isLeaderless() || present.keyspaces.containsKey(keyspace.name());
     return present.redelivering.contains(isKnown ? keyspace.name() : Keyspace.DEFAULT);
+  }
+
+  /** Whether the cluster takes the writes of {@code memdi standby}, and no others. */
+  public boolean isStandby() {
+    return ofCluster(STANDBY).filter("yes"::equalsIgnoreCase).isPresent();
   }
 
   /** The name of the setting that {@link #redelivers} reads. */

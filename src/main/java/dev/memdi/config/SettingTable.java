@@ -60,6 +60,7 @@ public final class SettingTable {
                   "notify-keyspace-events",
                   RedisValues::events,
                   s -> s.node().resp().notifyKeyspaceEvents()),
+          SettingRow.ofCatalog(Scope.PARAMETER, "standby", SWITCH, "no"),
           parameter("min-replicas-to-write", INT, 0),
           parameter("tracking-table-max-keys", COUNT, 1_000_000),
           parameter("slowlog-log-slower-than", integer(-1, Long.MAX_VALUE), 10_000),

@@ -179,6 +179,7 @@ final class BatchPipeline {
     return request.refusal.isEmpty()
         && request.control == null
         && !request.mustNotWrite
+        && !request.flushes()
         && !request.exec.needsRevisions()
         && request.bytes <= context.limits().batchBytes()
         && context.hasAllKeysOf(request);

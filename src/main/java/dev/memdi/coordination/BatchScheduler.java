@@ -124,7 +124,9 @@ final class BatchScheduler {
       return null;
     }
     int size = 0;
-    while (size < requests.size() && !requests.get(size).needsOwnBatch()) {
+    while (size < requests.size()
+        && !requests.get(size).needsOwnBatch()
+        && (size == 0 || !requests.get(size).flushes())) {
       size++;
     }
     return size == 0

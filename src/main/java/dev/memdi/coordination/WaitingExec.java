@@ -12,6 +12,7 @@ import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.command.registry.FrozenOperations;
+import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.routing.command.CommandBatch;
 import dev.memdi.store.transaction.BatchAnswer;
 import java.util.Optional;
@@ -108,6 +109,16 @@ final class WaitingExec {
   void scriptMayWrite() {
     mayWrite = true;
     applyFreeze(Freeze.State.WRITES_PAUSED);
+  }
+
+  /** A flush begins its batch, or no log would have the writes of the requests before it. */
+  boolean flushes() {
+    for (Step step : exec.steps().steps()) {
+      if (step instanceof Step.Script script && ScriptCommand.flushOf(script).isPresent()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   boolean onlyReads() {

@@ -27,6 +27,9 @@ import java.util.function.Consumer;
  * other shards than its initial ones, the format is 5.
  */
 public final class DataDirectory {
+  /** A file of a node that has had a user file. */
+  public static final String HAD_USERS = "had-users";
+
   private static final String FILE = "memdi.properties";
   private static final String NAME = "node";
   private static final String KEYSPACES = "keyspaces";

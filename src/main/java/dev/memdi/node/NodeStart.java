@@ -63,6 +63,7 @@ public record NodeStart(
     NodeProof proof = new NodeProof(system.settings().config(), settings);
     proof.markDirectory();
     proof.warning().ifPresent(LoggerFactory.getLogger(NodeStart.class)::warn);
+    live.listen(() -> board.limits().setStandby(live.isStandby()));
     board.findings().watch(() -> proof.findings(access));
     SystemClock clock = new SystemClock();
     ClusterAdapter cluster = new ClusterAdapter(system, self.id(), clock, settings);

@@ -1,16 +1,22 @@
 package dev.memdi.routing;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.feature.OldestRelease;
+import dev.memdi.command.registry.FrozenOperations;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
- * The cluster's feature level and the shards with a full heap or disk, as this node knows them.
- * Thread-safe.
+ * The cluster's feature level, the shards with a full heap or disk, and whether the cluster is a
+ * standby, as this node knows them. Thread-safe.
  */
 public final class ClusterLimits {
   /** The feature level while this node has not joined its cluster. */
@@ -20,9 +26,16 @@ public final class ClusterLimits {
       new Refusal.Unavailable(
           "this node is not in its cluster yet: try again, or ask another node");
 
+  private static final Refusal STANDBY =
+      RefusalKind.STANDBY.with(
+          ": write to the cluster that it follows, or promote it with memdi standby --promote");
+  private static final Refusal NO_STANDBY =
+      new Refusal.Unavailable("this node does not know its cluster as a standby");
+
   private final BooleanSupplier mayBeFull;
   private final IntFunction<Room> room;
   private volatile int level = UNKNOWN;
+  private volatile boolean isStandby;
 
   /**
    * Creates the limits of a node that has not seen the cluster yet.
@@ -40,6 +53,21 @@ public final class ClusterLimits {
     ClusterLimits limits = new ClusterLimits(() -> false, _ -> Room.FREE);
     limits.level = ClusterView.Node.LATEST;
     return limits;
+  }
+
+  public void setStandby(boolean standby) {
+    isStandby = standby;
+  }
+
+  /** A standby takes only the writes of {@code memdi standby}, and other clusters take none. */
+  Optional<Refusal> refuseWriter(Keyspace keyspace, Operation operation, Submission.Purpose of) {
+    boolean follows = of == Submission.Purpose.STANDBY;
+    if (follows == isStandby
+        || Keyspace.isInternal(keyspace.name())
+        || !FrozenOperations.stops(Freeze.State.WRITES_PAUSED, operation)) {
+      return Optional.empty();
+    }
+    return Optional.of(follows ? NO_STANDBY : STANDBY);
   }
 
   public void viewChanged(ClusterView view) {

@@ -54,6 +54,7 @@ public final class FeatureCheck {
     return switch (step) {
       case Step.Call call -> levelOf(call.call());
       case Step.Script script when !script.touches() -> Feature.KEY_USES.level();
+      case Step.Alter(_, _, ElementEdit.Patch _) -> Feature.STANDBY.level();
       case Step.Inspect inspect -> levelOf(inspect.read());
       default -> 0;
     };
@@ -86,7 +87,11 @@ public final class FeatureCheck {
 
   private static boolean needsLeader(Step step) {
     return switch (step) {
-      case Step.Call _, Step.Script _, Step.Alter(_, _, ElementEdit.Restore _) -> true;
+      case Step.Call _,
+          Step.Script _,
+          Step.Alter(_, _, ElementEdit.Restore _),
+          Step.Alter(_, _, ElementEdit.Patch _) ->
+          true;
       case Step.Alter alter -> CollectionCall.needsLeaders(alter.type());
       case Step.Inspect inspect -> needsLeader(inspect.read());
       case Step.OnStrings(Step inner) -> needsLeader(inner);

@@ -226,7 +226,7 @@ final class SessionWindow {
         || (!pending.isWrite() && !copiesReads)) {
       return Optional.empty();
     }
-    boolean restores = purpose == Submission.Purpose.RESTORE;
+    boolean restores = purpose.restores();
     boolean contended = view.nodes().size() > 1 && !restores;
     int copies =
         Math.max(

@@ -120,6 +120,9 @@ public final class ShardRouter extends OneGenerationRouter {
   public void submit(Submission submission) {
     Operation operation = submission.operation();
     Optional<Refusal> refusal = FeatureCheck.ofKeyspace(keyspace, submission.request());
+    if (refusal.isEmpty()) {
+      refusal = limits.refuseWriter(keyspace, operation, submission.purpose());
+    }
     if (refusal.isPresent()) {
       submission.refuse(refusal.get());
     } else if (submission.shard() != Submission.ANY_SHARD) {
@@ -197,6 +200,7 @@ public final class ShardRouter extends OneGenerationRouter {
     boolean spans = needsCoordinator(request.operation());
     if (keyspace.isLeaderless()
         || FeatureCheck.ofKeyspace(keyspace, request).isPresent()
+        || limits.refuseWriter(keyspace, request.operation(), Submission.Purpose.CLIENT).isPresent()
         || (!spans && refuseAcrossShards(request.operation()).isPresent())) {
       submit(request, call::complete); // which refuses it
       return;

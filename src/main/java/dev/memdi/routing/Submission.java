@@ -38,8 +38,14 @@ public record Submission(
     CLIENT,
     /** A restore or an import. Stored data must be restorable, so only its size is checked. */
     RESTORE,
+    /** Like {@link #RESTORE}, from {@code memdi standby}. A standby takes no other writes. */
+    STANDBY,
     /** Confirms or returns popped elements, which a refusal would lose. */
-    REDELIVERY
+    REDELIVERY;
+
+    public boolean restores() {
+      return this == RESTORE || this == STANDBY;
+    }
   }
 
   /** A submission with the default options. */

@@ -13,6 +13,7 @@ import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Result;
+import dev.memdi.command.CollectionView;
 import dev.memdi.command.types.DataTypes;
 import dev.memdi.store.history.Causes;
 import dev.memdi.table.BPlusTree;
@@ -84,7 +85,8 @@ record CollectionExecutor(WriteTransaction transaction, LongUnaryOperator deadli
     if (stored != null && !(stored.isCollection() && stored.type() == type)) {
       return wrongType(key, stored);
     }
-    if (type.needsCommands() && !(edit instanceof ElementEdit.Restore)) {
+    if (type.needsCommands()
+        && !(edit instanceof ElementEdit.Restore || edit instanceof ElementEdit.Patch)) {
       return new Outcome.Refused(
           RefusalKind.OTHER.with("only its Redis commands change a " + type.text()));
     }
@@ -108,7 +110,36 @@ record CollectionExecutor(WriteTransaction transaction, LongUnaryOperator deadli
           increase(target, name, Sums.add(key, target.value(name), delta), Cause.HINCRBYFLOAT);
       case ElementEdit.Retime(Optional<Duration> ttl) -> retime(target, ttl);
       case ElementEdit.Restore restore -> restore(target, restore);
+      case ElementEdit.Patch patch -> patch(target, patch);
     };
+  }
+
+  private Outcome patch(Target target, ElementEdit.Patch patch) {
+    if (target.stored == null || (patch.part() != Elements.MAIN && !target.type.needsCommands())) {
+      return new Outcome.Refused(RefusalKind.OTHER.with("there is no such collection to patch"));
+    }
+    transaction.noteCommands();
+    for (Element element : patch.elements()) {
+      target.put(patch.part(), element.name(), element.value());
+      target.clearDeadline(element.name());
+    }
+    for (Bytes name : patch.removed()) {
+      target.clearDeadline(name);
+      var _ =
+          transaction
+              .elements()
+              .remove(transaction.size(), Elements.key(target.number, patch.part(), name));
+    }
+    if (target.type == CollectionType.STREAM) { // its index would miss these changes
+      byte[] index = Elements.start(target.number, CollectionView.STREAM_INDEX);
+      var _ =
+          transaction
+              .elements()
+              .removeRange(
+                  transaction.size(), index, Elements.start(target.number, CollectionView.PARTS));
+    }
+    target.removed(Cause.RESTORE);
+    return WriteTransaction.done(new Result.Counted(1));
   }
 
   private Outcome restore(Target target, ElementEdit.Restore restore) {

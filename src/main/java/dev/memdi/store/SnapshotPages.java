@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *   position in collections  = 1, 1 bit | elements of the key that were read, 31 bits | rank, 31 bits
  * </pre>
  */
-final class SnapshotPages {
+public final class SnapshotPages {
   private static final int RANK_BITS = 31;
   private static final long RANK = (1L << RANK_BITS) - 1;
   private static final long COLLECTIONS = 1L << (2 * RANK_BITS);
@@ -49,6 +49,13 @@ final class SnapshotPages {
 
   SnapshotPages(Table.View table) {
     this.table = table;
+  }
+
+  /** The order of the fields' deadlines and the index of a stream are built again. */
+  public static int copiedParts(StoredValue collection) {
+    return collection.type() == CollectionType.STREAM
+        ? CollectionView.STREAM_INDEX
+        : collection.hasFieldDeadlines() ? FieldDeadlines.BY_TIME : CollectionView.PARTS;
   }
 
   /** The page that starts at a position: 0, or where another one ended. */
@@ -146,11 +153,7 @@ final class SnapshotPages {
       if (stored.isCollection() && !stored.isDue(shardTime)) {
         byte[] prefix = Elements.prefix(stored.number());
         byte[] from = after.map(last -> OrderedCells.after(last.array())).orElse(prefix);
-        // The order of the fields' deadlines and the index of a stream are built again.
-        int parts =
-            stored.type() == CollectionType.STREAM
-                ? CollectionView.STREAM_INDEX
-                : stored.hasFieldDeadlines() ? FieldDeadlines.BY_TIME : CollectionView.PARTS;
+        int parts = copiedParts(stored);
         byte[] end = Elements.start(stored.number(), parts);
         table.elements().scan(from, end, row -> element(stored, row));
         endEntry(stored);

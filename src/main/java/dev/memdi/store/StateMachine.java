@@ -111,7 +111,7 @@ public final class StateMachine implements WaitedKeys.Source {
   }
 
   /** Changes the size of the history, to at most that many bytes. */
-  void limitHistory(long bytes) {
+  public void limitHistory(long bytes) {
     history.limit(bytes);
   }
 

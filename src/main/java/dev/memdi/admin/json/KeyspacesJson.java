@@ -6,10 +6,11 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.KeyspaceSize;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Quota;
-import dev.memdi.api.codec.Freeze;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** The response of {@code GET /cluster/keyspaces}. */
 public record KeyspacesJson(List<Entry> keyspaces, @OmitIfEmpty List<Unused> unused) {
@@ -41,7 +42,7 @@ public record KeyspacesJson(List<Entry> keyspaces, @OmitIfEmpty List<Unused> unu
         String engine,
         String eviction,
         String redeliver,
-        Freeze.State state,
+        String state,
         boolean grows) {
       var siblings = leaderless.map(LeaderlessKeyspace::siblings);
       return new Entry(
@@ -64,7 +65,7 @@ public record KeyspacesJson(List<Entry> keyspaces, @OmitIfEmpty List<Unused> unu
           engine.equals(EngineNames.MEMORY) ? "" : engine,
           eviction,
           redeliver,
-          state == Freeze.State.OPEN ? "" : word(state).replace('_', '-'),
+          state,
           grows ? Optional.of(true) : Optional.empty());
     }
 
@@ -77,7 +78,18 @@ public record KeyspacesJson(List<Entry> keyspaces, @OmitIfEmpty List<Unused> unu
       @OmitIfEmpty Optional<Long> bytes,
       @OmitIfEmpty Optional<Long> keys,
       @OmitIfEmpty Optional<Long> writesPerSecond) {
-    static Limits of(Quota quota) {
+    public static final Limits NONE = of(Quota.NONE);
+
+    /** The parameters of the route that sets them. */
+    public SortedMap<String, String> parameters() {
+      SortedMap<String, String> parameters = new TreeMap<>();
+      bytes.ifPresent(limit -> parameters.put("bytes", limit.toString()));
+      keys.ifPresent(limit -> parameters.put("keys", limit.toString()));
+      writesPerSecond.ifPresent(limit -> parameters.put("writes-per-second", limit.toString()));
+      return parameters;
+    }
+
+    public static Limits of(Quota quota) {
       return new Limits(limit(quota.bytes()), limit(quota.keys()), limit(quota.writesPerSecond()));
     }
 

@@ -63,6 +63,10 @@ public final class RecordJson {
     MAPPER.writeValue(json, record);
   }
 
+  static String text(Record record) throws JsonProcessingException {
+    return MAPPER.writeValueAsString(record);
+  }
+
   public static <T> T read(String json, Class<T> record) throws JsonProcessingException {
     return MAPPER.readValue(json, record);
   }

@@ -30,6 +30,7 @@ final class ElementCodec {
   private static final int INCREASE_DECIMAL = 5;
   private static final int RETIME = 6;
   private static final int RESTORE = 7;
+  private static final int PATCH = 8;
 
   private ElementCodec() {}
 
@@ -120,6 +121,11 @@ final class ElementCodec {
         out.putByte(RESTORE);
         putPiece(part, first, elements, out);
       }
+      case ElementEdit.Patch(int part, List<Element> elements, List<Bytes> removed) -> {
+        out.putByte(PATCH);
+        putPiece(part, false, elements, out);
+        out.putList(removed, out::putBytes);
+      }
     }
   }
 
@@ -141,6 +147,10 @@ final class ElementCodec {
             millis == 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millis)));
       }
       case RESTORE -> takePiece(in);
+      case PATCH -> {
+        ElementEdit.Restore piece = takePiece(in);
+        yield new ElementEdit.Patch(piece.part(), piece.elements(), takeNames(in));
+      }
       default -> throw new MalformedBytesException("unknown tag of an edit: " + tag);
     };
   }

@@ -42,6 +42,8 @@ public enum Feature {
   OMITTED_WRITES(12),
   /** A coordinator runs a {@code PUBLISH} that stands between the scripts of a pipeline. */
   RELAYED_MESSAGES(12),
+  /** A standby refuses the writes of clients, and takes patches of collections. */
+  STANDBY(12),
   /** Nodes tell each other their health, and a sick primary is replaced. */
   NODE_HEALTH(12);
 

@@ -1,10 +1,13 @@
 package dev.memdi.cli.archive;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.cli.backup.ScratchFile;
 import dev.memdi.cli.client.ClusterTls;
 import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodesOption;
 import dev.memdi.cli.client.Subcommand;
+import dev.memdi.cli.terminal.TerminalText;
+import dev.memdi.cli.terminal.TimeText;
 import dev.memdi.config.Durations;
 import dev.memdi.durable.compression.Zstandard;
 import dev.memdi.recovery.archive.ArchivePolicy;
@@ -13,7 +16,11 @@ import dev.memdi.recovery.archive.store.ArchiveStores;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
+import java.time.DateTimeException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
@@ -31,12 +38,13 @@ import picocli.CommandLine.Parameters;
     name = "archive",
     description = {
       "Keeps a continuous backup of a cluster in a directory or in S3, until it is stopped. memdi"
-          + " restore --time brings back any of its points.",
+          + " restore --time brings back any moment of it.",
       "",
       "Each point has only whole transactions. Its keyspace pauses for a moment, as for a backup."
           + " Leaderless keyspaces get a daily copy.",
       "",
-      NodeAuthentication.HELP + " The archiver takes the role operator.",
+      NodeAuthentication.HELP
+          + " The archiver takes the role operator. It stores the users only for an admin.",
       "",
       ClusterTls.HELP
     },
@@ -46,7 +54,8 @@ import picocli.CommandLine.Parameters;
           + " the command line is wrong.",
       "",
       "  memdi archive s3://bucket/shop --keep 7d",
-      "  memdi archive --list s3://bucket/shop"
+      "  memdi archive --list s3://bucket/shop",
+      "  memdi archive --changes s3://bucket/shop --key order:17"
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
@@ -90,6 +99,24 @@ public final class ArchiveCommand extends Subcommand {
   @Option(names = "--points", description = "With --list or --verify: one line for each point.")
   private boolean points;
 
+  @Option(
+      names = "--changes",
+      description =
+          "List flushes and mass deletions, with the times for memdi restore --time that undo them.")
+  private boolean changes;
+
+  @Option(
+      names = "--key",
+      paramLabel = "KEY",
+      description = "With --changes: list the changes of this key.")
+  private Optional<String> key = Optional.empty();
+
+  @Option(
+      names = "--since",
+      paramLabel = "TIME",
+      description = "With --changes: where to begin (default: 24h ago).")
+  private String since = "24h ago";
+
   @Parameters(paramLabel = "TARGET", description = "A directory, or s3://BUCKET/PREFIX.")
   private String target = "";
 
@@ -97,7 +124,8 @@ public final class ArchiveCommand extends Subcommand {
   public Integer call() throws InterruptedException {
     checkOptions();
     var policy = ArchivePolicy.of(duration("--every", every), keep());
-    Optional<InetSocketAddress> address = metrics.map(this::address);
+    Optional<InetSocketAddress> address =
+        metrics.map(it -> ArchiveMetrics.address(it, this::usageError));
     Map<String, String> environment = environment().variables();
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
@@ -113,7 +141,11 @@ public final class ArchiveCommand extends Subcommand {
       }
       Zstandard.loadBeside(scratch.parent().resolve("archive"));
       Zstandard.require("an archive");
-      if (verify) {
+      if (changes) {
+        Optional<Bytes> name = key.map(it -> Bytes.wrap(TerminalText.encode(it)));
+        new ArchiveReport(store, points, out, err).changes(since(), name, scratch.directory());
+        return ExitCode.OK;
+      } else if (verify) {
         return new ArchiveReport(store, points, out, err).verify(scratch.directory())
             ? ExitCode.OK
             : ExitCode.SOFTWARE;
@@ -135,7 +167,7 @@ public final class ArchiveCommand extends Subcommand {
       throws IOException, InterruptedException {
     Archiver archiver = new Archiver(context);
     try (var _ =
-        address.isEmpty() ? null : ArchiveMetrics.serve(address.get(), archiver, context::now)) {
+        address.isEmpty() ? null : ArchiveMetrics.serve(address.get(), archiver::metrics)) {
       context.log.print(
           "archiving %s to %s: a point every %s, kept for %s"
               .formatted(
@@ -163,9 +195,23 @@ public final class ArchiveCommand extends Subcommand {
       throw usageError("--points needs --list or --verify");
     }
     for (String option : List.of("--every", "--keep", "--metrics")) {
-      if ((list || verify) && spec.commandLine().getParseResult().hasMatchedOption(option)) {
-        throw usageError(option + " is for the archiver: leave it out with --list or --verify");
-      }
+      require(
+          !(list || verify || changes) || !has(option),
+          option + " is for the archiver: leave it out with --list, --verify or --changes");
+    }
+    require(changes || !(has("--key") || has("--since")), "--key and --since need --changes");
+    require(!changes || !(list || verify), "give only one of --list, --verify and --changes");
+  }
+
+  private boolean has(String option) {
+    return spec.commandLine().getParseResult().hasMatchedOption(option);
+  }
+
+  private Instant since() {
+    try {
+      return TimeText.parse(since, ZonedDateTime.now(ZoneId.systemDefault())).toInstant();
+    } catch (DateTimeException e) {
+      throw usageError("--since '%s': %s".formatted(since, e.getMessage()));
     }
   }
 
@@ -198,15 +244,5 @@ public final class ArchiveCommand extends Subcommand {
             usageError(
                 "%s: '%s' is no duration of 100ms or more, such as 10s, 30min, 7d, 2w, 6mo or 1y"
                     .formatted(option, text)));
-  }
-
-  private InetSocketAddress address(String text) {
-    int colon = text.lastIndexOf(':');
-    String host = colon < 0 ? "127.0.0.1" : colon == 0 ? "0.0.0.0" : text.substring(0, colon);
-    try {
-      return new InetSocketAddress(host, Integer.parseInt(text.substring(colon + 1)));
-    } catch (IllegalArgumentException e) {
-      throw usageError("--metrics: '%s' is no port, and no HOST:PORT".formatted(text));
-    }
   }
 }

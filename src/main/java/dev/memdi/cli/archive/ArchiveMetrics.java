@@ -7,26 +7,37 @@ import dev.memdi.recovery.archive.KeyspaceArchiver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
-import java.util.function.LongSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
-/** Serves the age of an archive to Prometheus. */
-final class ArchiveMetrics implements AutoCloseable {
-  private static final String NAME = "memdi_archive_age_seconds";
-
+/** Serves the age of an archive, or the lag of a standby, to Prometheus. */
+public final class ArchiveMetrics implements AutoCloseable {
   private final HttpServer server;
 
   private ArchiveMetrics(HttpServer server) {
     this.server = server;
   }
 
-  static ArchiveMetrics serve(InetSocketAddress address, Archiver archiver, LongSupplier clock)
+  /** Reads the option {@code --metrics}. */
+  public static InetSocketAddress address(
+      String text, Function<String, RuntimeException> usageError) {
+    int colon = text.lastIndexOf(':');
+    String host = colon < 0 ? "127.0.0.1" : colon == 0 ? "0.0.0.0" : text.substring(0, colon);
+    try {
+      return new InetSocketAddress(host, Integer.parseInt(text.substring(colon + 1)));
+    } catch (IllegalArgumentException e) {
+      throw usageError.apply("--metrics: '%s' is no port, and no HOST:PORT".formatted(text));
+    }
+  }
+
+  public static ArchiveMetrics serve(InetSocketAddress address, Supplier<String> text)
       throws IOException {
     HttpServer server;
     try {
       server = HttpServer.create(address, 0);
     } catch (IOException e) {
       throw new IOException(
-          "--metrics: can't listen on %s:%d (%s): stop the archiver that runs there, or choose another port"
+          "--metrics: can't listen on %s:%d (%s): stop the command that runs there, or choose another port"
               .formatted(address.getHostString(), address.getPort(), e.getMessage()),
           e);
     }
@@ -36,7 +47,7 @@ final class ArchiveMetrics implements AutoCloseable {
         "/metrics",
         exchange -> {
           try (exchange) {
-            byte[] body = text(archiver, clock.getAsLong()).getBytes(UTF_8);
+            byte[] body = text.get().getBytes(UTF_8);
             exchange
                 .getResponseHeaders()
                 .set("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
@@ -48,25 +59,22 @@ final class ArchiveMetrics implements AutoCloseable {
     return new ArchiveMetrics(server);
   }
 
-  private static String text(Archiver archiver, long now) {
-    StringBuilder text = new StringBuilder();
-    text.append(
-        "# HELP " + NAME + " Writes that are older than this can be restored from the archive.\n");
-    text.append("# TYPE " + NAME + " gauge\n");
-    append(archiver.coveredAt(), "leader", now, text);
-    append(archiver.copies().coveredAt(), "leaderless", now, text);
-    return text.toString();
+  /** The lines that begin a gauge. */
+  public static String head(String name, String help) {
+    return "# HELP " + name + " " + help + "\n# TYPE " + name + " gauge\n";
   }
 
-  private static void append(
-      Map<String, Long> coveredAt, String mode, long now, StringBuilder text) {
-    coveredAt.forEach((keyspace, millis) -> {
+  /** For each keyspace, the seconds since a time. They are infinite if that is 0. */
+  public static String ages(String name, Map<String, Long> times, String labels, long now) {
+    StringBuilder text = new StringBuilder();
+    times.forEach((keyspace, millis) -> {
       String age =
           millis == KeyspaceArchiver.NEVER
               ? "+Inf"
               : String.valueOf(Math.max(0, now - millis) / 1e3);
-      text.append(NAME + "{keyspace=\"" + keyspace + "\",mode=\"" + mode + "\"} " + age + "\n");
+      text.append(name + "{keyspace=\"" + keyspace + "\"" + labels + "} " + age + "\n");
     });
+    return text.toString();
   }
 
   @Override

@@ -1,10 +1,13 @@
 package dev.memdi.cli.archive;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.cli.backup.ArchiveRestore;
 import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.cli.terminal.TimeText;
 import dev.memdi.engine.EngineException;
 import dev.memdi.recovery.archive.ArchiveCheck;
+import dev.memdi.recovery.archive.ArchivedChanges;
 import dev.memdi.recovery.archive.KeyspaceArchive;
 import dev.memdi.recovery.archive.PointReplay;
 import dev.memdi.recovery.archive.SegmentHead;
@@ -12,11 +15,16 @@ import dev.memdi.recovery.archive.store.ArchiveStore;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 
-/** Prints what an archive can restore, for {@code --list} and {@code --verify}. */
+/**
+ * Prints what an archive can restore, for {@code --list}, {@code --verify} and {@code --changes}.
+ */
 final class ArchiveReport {
   private final ArchiveStore store;
   private final PrintWriter out;
@@ -44,16 +52,11 @@ final class ArchiveReport {
   /** Rebuilds each point, and reads each copy. Returns whether nothing is wrong. */
   boolean verify(Path scratch) throws IOException {
     for (KeyspaceArchive archive : keyspaces()) {
-      var workspace =
-          new PointReplay.Workspace(
-              scratch,
-              Runtime.getRuntime().maxMemory(),
-              doing -> progress.update(archive.keyspace() + ": " + doing));
+      var workspace = workspace(archive, scratch);
       try {
         faults.addAll(ArchiveCheck.run(archive, workspace));
       } catch (MalformedBytesException | EngineException | IllegalStateException e) {
-        throw new IOException(
-            "keyspace %s can't be replayed: %s".formatted(archive.keyspace(), e.getMessage()), e);
+        throw cannotReplay(archive, e);
       }
       List<KeyspaceArchive.Copy> sound = new ArrayList<>();
       for (KeyspaceArchive.Copy copy : archive.copies().values()) {
@@ -72,6 +75,48 @@ final class ArchiveReport {
       out.printf("%s: nothing is wrong; each point was rebuilt%n", store.locate(""));
     }
     return isSound;
+  }
+
+  /** Lists flushes, and either mass deletions or the changes of the key with that name. */
+  void changes(Instant since, Optional<Bytes> name, Path scratch) throws IOException {
+    ZoneId zone = ZoneId.systemDefault();
+    for (KeyspaceArchive archive : keyspaces()) {
+      if (archive.spans().isEmpty()) {
+        progress.print("%s: it has no log".formatted(archive.keyspace()));
+        continue;
+      }
+      try {
+        var found = ArchivedChanges.find(archive, since, name, workspace(archive, scratch));
+        for (ArchivedChanges.Change it : found) {
+          out.printf(
+              "%s  %s: %s%n", TimeText.format(it.time(), zone), archive.keyspace(), it.what());
+        }
+        out.flush();
+        progress.print(
+            "%s: %d found in the log from %s (--since) to %s"
+                .formatted(
+                    archive.keyspace(),
+                    found.size(),
+                    ArchiverLog.time(
+                        Math.max(
+                            since.toEpochMilli(), archive.spans().getFirst().first().millis())),
+                    ArchiverLog.time(archive.spans().getLast().last().millis())));
+      } catch (MalformedBytesException | EngineException | IllegalStateException e) {
+        throw cannotReplay(archive, e);
+      }
+    }
+  }
+
+  private PointReplay.Workspace workspace(KeyspaceArchive archive, Path scratch) {
+    return new PointReplay.Workspace(
+        scratch,
+        Runtime.getRuntime().maxMemory(),
+        doing -> progress.update(archive.keyspace() + ": " + doing));
+  }
+
+  private static IOException cannotReplay(KeyspaceArchive archive, RuntimeException e) {
+    return new IOException(
+        "keyspace %s can't be replayed: %s".formatted(archive.keyspace(), e.getMessage()), e);
   }
 
   private Collection<KeyspaceArchive> keyspaces() throws IOException {

@@ -1,13 +1,16 @@
 package dev.memdi.cli.archive;
 
+import dev.memdi.admin.json.SetupJson;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.cli.backup.KeyspaceList;
+import dev.memdi.cli.backup.SetupChanges;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.recovery.archive.ArchiveRetention;
 import dev.memdi.recovery.archive.ArchiveRules;
+import dev.memdi.recovery.archive.ArchivedSetups;
 import dev.memdi.recovery.archive.KeyspaceArchive;
 import dev.memdi.recovery.archive.KeyspaceArchiver;
 import dev.memdi.recovery.archive.ObjectNames;
@@ -37,6 +40,7 @@ final class Archiver {
   private final Map<String, KeyspaceWorker> workers = new ConcurrentHashMap<>();
   private volatile Set<String> present; // the keyspaces with leaders
   private final Set<String> undropped = new HashSet<>(); // keyspaces, by the archive
+  private SetupJson storedSetup = SetupJson.UNKNOWN; // in this run
 
   /** Finds where each keyspace's archive ends. */
   Archiver(ArchiverContext context) throws IOException {
@@ -63,7 +67,7 @@ final class Archiver {
   }
 
   /** For each keyspace with leaders, the time up to which all writes are archived. */
-  SortedMap<String, Long> coveredAt() {
+  private SortedMap<String, Long> coveredAt() {
     SortedMap<String, Long> times = new TreeMap<>();
     for (String name : present) {
       times.put(
@@ -75,8 +79,12 @@ final class Archiver {
     return times;
   }
 
-  LeaderlessCopies copies() {
-    return copies;
+  String metrics() {
+    String name = "memdi_archive_age_seconds";
+    return ArchiveMetrics.head(
+            name, "Writes that are older than this can be restored from the archive.")
+        + ArchiveMetrics.ages(name, coveredAt(), ",mode=\"leader\"", context.now())
+        + ArchiveMetrics.ages(name, copies.coveredAt(), ",mode=\"leaderless\"", context.now());
   }
 
   private void reviewKeyspaces() throws IOException, InterruptedException {
@@ -88,6 +96,8 @@ final class Archiver {
       try {
         // a keyspace counts as dropped only if the right cluster lacks it
         context.requireCluster(feed.log(LogCursor.NONE).cluster());
+        // first, so that no point seems to be of an open cluster
+        storeSetup(SetupChanges.read(node));
         missing = review(KeyspaceList.read(node), missing);
         context.log.succeeded(task);
         Thread.sleep(REVIEW_MILLIS);
@@ -96,6 +106,19 @@ final class Archiver {
         feed.failed();
         Thread.sleep(RETRY_MILLIS);
       }
+    }
+  }
+
+  /** Times rise, also if this machine's clock is behind that of an earlier archiver. */
+  private void storeSetup(SetupJson setup) throws IOException {
+    if (!setup.equals(storedSetup) && !setup.cluster().isEmpty()) {
+      context.requireCluster(setup.cluster());
+      ArchivedSetups setups = new ArchivedSetups(context.store);
+      setups.add(Math.max(context.now(), setups.lastMillis() + 1), setup.text());
+      if (setup.closed() && setup.users().isEmpty() && storedSetup.equals(SetupJson.UNKNOWN)) {
+        context.log.print("the archive gets no users, since only an admin may read them");
+      }
+      storedSetup = setup;
     }
   }
 
@@ -149,6 +172,9 @@ final class Archiver {
           // by two clocks, so that one that is ahead deletes nothing early
           long limit = Math.min(context.now(), archive.lastMillis()) - keep;
           delete(archive.keyspace(), ArchiveRetention.expired(archive, limit, ArchiveRules.SOUND));
+          if (archive.keyspace().equals(Keyspace.DEFAULT)) {
+            delete("setups", new ArchivedSetups(context.store).expired(limit));
+          }
         }
         context.log.succeeded(task);
       } catch (IOException e) {

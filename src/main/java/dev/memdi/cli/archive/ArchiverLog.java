@@ -6,18 +6,18 @@ import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What an archiver prints. A lasting problem gets a line each minute. Thread-safe. */
-final class ArchiverLog {
+/** What an archiver or a standby prints. A lasting problem gets a line each minute. Thread-safe. */
+public final class ArchiverLog {
   private static final long REPEAT_MILLIS = 60_000;
 
   private final PrintWriter out;
   private final Map<String, Long> printedAt = new HashMap<>(); // of lasting problems
 
-  ArchiverLog(PrintWriter out) {
+  public ArchiverLog(PrintWriter out) {
     this.out = out;
   }
 
-  synchronized void print(String line) {
+  public synchronized void print(String line) {
     out.println(time(System.currentTimeMillis()) + "  " + line);
     out.flush();
   }
@@ -25,7 +25,7 @@ final class ArchiverLog {
   /**
    * @param task as in {@code default: storing a segment}
    */
-  void failed(String task, String why) {
+  public void failed(String task, String why) {
     printEachMinute(task, "%s fails, and is retried: %s".formatted(task, why));
   }
 
@@ -33,7 +33,7 @@ final class ArchiverLog {
     printEachMinute("clock", "warning: " + problem);
   }
 
-  private synchronized void printEachMinute(String topic, String line) {
+  public synchronized void printEachMinute(String topic, String line) {
     long now = System.currentTimeMillis();
     if (Math.abs(now - printedAt.getOrDefault(topic, 0L)) >= REPEAT_MILLIS) {
       printedAt.put(topic, now);
@@ -41,13 +41,13 @@ final class ArchiverLog {
     }
   }
 
-  synchronized void succeeded(String task) {
+  public synchronized void succeeded(String task) {
     if (printedAt.remove(task) != null) {
       print(task + " works again");
     }
   }
 
-  static String time(long millis) {
+  public static String time(long millis) {
     return TimeText.format(millis, ZoneId.systemDefault());
   }
 }

@@ -79,7 +79,8 @@ final class LeaderlessCopies {
     try (ScratchFile scratch = new ScratchFile(context.nodes.environment())) {
       Path file = scratch.path();
       ProgressPrinter silent = new ProgressPrinter(new PrintWriter(Writer.nullWriter()));
-      var _ = BackupDownload.run(node, it -> it.name().equals(name), file, silent, CHECK);
+      var options = BackupDownload.Options.of(it -> it.name().equals(name), (_, _) -> true);
+      var _ = BackupDownload.run(node, options, file, silent);
       // by its end, since a restore to a time must get no later write
       long ended = context.now();
       context.store.create(ObjectNames.copy(name, ended, context.cluster().orElseThrow()), file);

@@ -1,5 +1,6 @@
 package dev.memdi.cli.backup;
 
+import dev.memdi.admin.json.SetupJson;
 import dev.memdi.api.ByteSize;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.codec.MalformedBytesException;
@@ -7,8 +8,10 @@ import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.cli.terminal.TimeText;
 import dev.memdi.durable.compression.Zstandard;
 import dev.memdi.engine.EngineException;
+import dev.memdi.recovery.archive.ArchivedSetups;
 import dev.memdi.recovery.archive.DamagedObjectException;
 import dev.memdi.recovery.archive.KeyspaceArchive;
+import dev.memdi.recovery.archive.MomentReplay;
 import dev.memdi.recovery.archive.PointReplay;
 import dev.memdi.recovery.archive.SegmentHead;
 import dev.memdi.recovery.archive.store.ArchiveStore;
@@ -20,6 +23,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,16 +32,23 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /**
- * Turns each keyspace's last point before a time into an ordinary backup file.
+ * Turns each keyspace's state before a time into an ordinary backup file.
  *
- * @param until milliseconds since 1970
+ * @param moment the first that is left out
+ * @param narrowing leaves the wanted keys of a page
  * @param zone in which times are printed
  * @param scratch an empty directory
  */
 public record ArchiveRestore(
-    ArchiveStore store, long until, ZoneId zone, Path scratch, ProgressPrinter progress) {
+    ArchiveStore store,
+    Instant moment,
+    UnaryOperator<Part.Page> narrowing,
+    ZoneId zone,
+    Path scratch,
+    ProgressPrinter progress) {
   /** A keyspace of the file, and what writes its shards, from that number on. */
   private record Chosen(Part.Keyspace keyspace, long millis, Content content) {}
 
@@ -53,8 +64,8 @@ public record ArchiveRestore(
     if (all.isEmpty()) {
       throw new IOException(store.locate("") + " has no archive. For a backup, leave out --time");
     }
-    if (until != Long.MAX_VALUE) {
-      progress.print("looking for the last point before " + time(until));
+    if (until() != Long.MAX_VALUE) {
+      progress.print("looking for the state before " + TimeText.format(moment, zone));
     }
     for (String name : only) {
       if (!all.containsKey(name)) {
@@ -74,7 +85,12 @@ public record ArchiveRestore(
     }
     chosen.sort(Comparator.comparing(it -> !it.keyspace.name().equals(Keyspace.DEFAULT)));
     long madeAt = chosen.stream().mapToLong(Chosen::millis).max().orElseThrow();
-    var header = new Part.Header(chosen.stream().map(Chosen::keyspace).toList(), madeAt);
+    SetupJson setup = SetupJson.parse(new ArchivedSetups(store).at(until()));
+    var header =
+        new Part.Header(
+            chosen.stream().map(Chosen::keyspace).toList(),
+            madeAt,
+            setup.isInitial() ? "" : setup.text());
     try (BackupWriter writer = BackupWriter.create(file, header)) {
       int firstShard = 0;
       for (Chosen one : chosen) {
@@ -92,8 +108,8 @@ public record ArchiveRestore(
 
   private Optional<Chosen> choose(KeyspaceArchive archive, boolean isNamed) throws IOException {
     String name = archive.keyspace();
-    Optional<KeyspaceArchive.Found> found = archive.lastPointUntil(until);
-    var copy = archive.copies().floorEntry(until);
+    Optional<KeyspaceArchive.Found> found = archive.lastPointUntil(until());
+    var copy = archive.copies().floorEntry(until());
     if (copy != null && found.filter(it -> it.point().millis() > copy.getKey()).isEmpty()) {
       return !isNamed && wasDropped(archive, copy.getKey())
           ? Optional.empty()
@@ -107,7 +123,7 @@ public record ArchiveRestore(
             "keyspace %s has no point %s: see memdi archive --list %s"
                 .formatted(
                     name,
-                    until == Long.MAX_VALUE ? "yet" : "before " + time(until),
+                    until() == Long.MAX_VALUE ? "yet" : "before " + time(until()),
                     store.locate("")));
       }
       progress.print(
@@ -118,24 +134,31 @@ public record ArchiveRestore(
     if (!isNamed && wasDropped(archive, head.latest().millis())) {
       return Optional.empty();
     }
-    if (until == Long.MAX_VALUE && archive.lastMillis() > head.latest().millis()) {
+    if (until() == Long.MAX_VALUE && archive.lastMillis() > head.latest().millis()) {
       progress.print(
           "memdi: warning: keyspace %s has points up to %s, but no complete base for them"
               .formatted(name, time(archive.lastMillis())));
     }
-    progress.print("keyspace %s: the point of %s".formatted(name, time(head.latest().millis())));
+    Optional<SegmentHead.Point> next =
+        moment.equals(Instant.ofEpochMilli(head.latest().millis()))
+            ? Optional.empty()
+            : archive.pointAfter(found.get());
+    progress.print(
+        next.isPresent()
+            ? "keyspace %s: all writes before %s".formatted(name, TimeText.format(moment, zone))
+            : "keyspace %s: the point of %s".formatted(name, time(head.latest().millis())));
     // the archiver reads the settings only every few seconds, so they may predate a resharding
     SortedMap<String, String> settings = new TreeMap<>(head.settings());
     settings.replace("shards", Integer.toString(head.to().shards()));
     return Optional.of(
         new Chosen(
             new Part.Keyspace(name, head.to().shards(), settings),
-            head.latest().millis(),
-            (writer, firstShard) -> replay(archive, found.get(), writer, firstShard)));
+            next.isPresent() ? until() : head.latest().millis(),
+            (writer, firstShard) -> replay(archive, found.get(), next, writer, firstShard)));
   }
 
   private boolean wasDropped(KeyspaceArchive archive, long since) {
-    Optional<Long> dropped = archive.droppedSince(since).filter(at -> at <= until);
+    Optional<Long> dropped = archive.droppedSince(since).filter(at -> at <= until());
     dropped.ifPresent(at ->
         progress.print(
             "memdi: keyspace %1$s is left out: it was gone at %2$s. --keyspace %1$s restores it"
@@ -148,10 +171,10 @@ public record ArchiveRestore(
       throws IOException {
     Optional<SegmentHead.Point> point = found.map(KeyspaceArchive.Found::point);
     boolean endsSpan = found.map(it -> it.point().equals(it.span().last())).orElse(true);
-    if (endsSpan && point.filter(it -> it.millis() == until).isEmpty()) {
+    if (endsSpan && point.filter(it -> it.millis() == until()).isEmpty()) {
       Optional<String> fault =
           archive.faultAfter(
-              point.map(SegmentHead.Point::segment).orElse(0L), until, until == Long.MAX_VALUE);
+              point.map(SegmentHead.Point::segment).orElse(0L), until(), until() == Long.MAX_VALUE);
       if (fault.isPresent()) {
         throw new IOException(fault.get() + ". " + advice(archive, found));
       }
@@ -167,43 +190,48 @@ public record ArchiveRestore(
   }
 
   private void replay(
-      KeyspaceArchive archive, KeyspaceArchive.Found wanted, BackupWriter writer, int firstShard)
+      KeyspaceArchive archive,
+      KeyspaceArchive.Found wanted,
+      Optional<SegmentHead.Point> next,
+      BackupWriter writer,
+      int firstShard)
       throws IOException {
     var workspace =
         new PointReplay.Workspace(
             scratch,
             Runtime.getRuntime().maxMemory(),
             doing -> progress.update(archive.keyspace() + ": " + doing));
+    PointReplay.Visitor export =
+        (shard, point, state) -> {
+          writer.beginShard(
+              new Part.Shard(firstShard + shard, state.appliedIndex(), point.millis()));
+          state.export(
+              point.state().shardTimes().get(shard),
+              page -> {
+                writer.page(narrowing.apply(new Part.Page(page.entries(), page.collections())));
+                String size = ByteSize.text(writer.bytes());
+                workspace
+                    .progress()
+                    .accept("writing shard %d; %s so far".formatted(shard + 1, size));
+              });
+          writer.endShard();
+        };
     BackupWriter.Mark start = writer.mark();
     for (KeyspaceArchive.Found found = wanted; ; ) {
       try {
         warnOfRelease(
-            PointReplay.restore(
-                archive,
-                found,
-                workspace,
-                (shard, point, state) -> {
-                  writer.beginShard(
-                      new Part.Shard(firstShard + shard, state.appliedIndex(), point.millis()));
-                  state.export(
-                      point.state().shardTimes().get(shard),
-                      page -> {
-                        writer.page(new Part.Page(page.entries(), page.collections()));
-                        workspace
-                            .progress()
-                            .accept(
-                                "writing shard %d; %s so far"
-                                    .formatted(shard + 1, ByteSize.text(writer.bytes())));
-                      });
-                  writer.endShard();
-                }));
+            next.isPresent()
+                ? MomentReplay.restore(archive, found, next.get(), moment, workspace, export)
+                : PointReplay.restore(archive, found, workspace, export));
         return;
       } catch (DamagedObjectException e) {
         archive.exclude(e);
         Optional<KeyspaceArchive.Found> other = archive.lastPointUntil(wanted.point().millis());
+        boolean reachesNext =
+            other.isPresent() && (next.isEmpty() || archive.pointAfter(other.get()).equals(next));
         found =
             other
-                .filter(it -> it.point().equals(wanted.point()))
+                .filter(it -> reachesNext && it.point().equals(wanted.point()))
                 .orElseThrow(
                     () -> new IOException(e.getMessage() + ". " + advice(archive, other), e));
         progress.print(
@@ -262,7 +290,7 @@ public record ArchiveRestore(
       BackupReader.read(
           file,
           (_, shard, page) -> {
-            advanceTo(shard);
+            advanceTo(shard.number());
             writer.page(page);
           });
       advanceTo(shards.size());
@@ -280,6 +308,10 @@ public record ArchiveRestore(
         }
       }
     }
+  }
+
+  private long until() {
+    return moment.toEpochMilli();
   }
 
   private String time(long millis) {

@@ -1,5 +1,6 @@
 package dev.memdi.cli.backup;
 
+import dev.memdi.admin.json.SetupJson;
 import dev.memdi.api.ByteSize;
 import dev.memdi.cli.client.ClusterTls;
 import dev.memdi.cli.client.CommandEnvironment;
@@ -16,6 +17,7 @@ import dev.memdi.recovery.archive.store.ArchiveStores;
 import dev.memdi.recovery.archive.store.S3File;
 import dev.memdi.recovery.backup.BackupWriter;
 import dev.memdi.recovery.backup.Part;
+import dev.memdi.recovery.backup.ScratchCipher;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -34,16 +36,16 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "backup",
     description = {
-      "Copies all keys of a running cluster into a file, a bucket or a pipe, with their values and TTLs. The cluster"
-          + " keeps serving.",
+      "Copies all keys of a running cluster into a file, a bucket or a pipe, with their values and TTLs, and"
+          + " its settings, quotas and users. The cluster keeps serving.",
       "",
       "The file holds each keyspace with leaders at one point in time. Its requests pause for a"
-          + " moment when its snapshot begins. If its shards can't pause together, they are copied"
-          + " in turn, and the command warns.",
+          + " moment when its snapshot begins.",
       "",
       BackupCommand.S3_HELP,
       "",
-      NodeAuthentication.HELP + " A backup takes the role operator.",
+      NodeAuthentication.HELP
+          + " A backup takes the role operator. It has the users only for an admin.",
       "",
       ClusterTls.HELP
     },
@@ -75,6 +77,12 @@ public final class BackupCommand extends Subcommand {
       description = "Replace TARGET if it exists. For a symbolic link, replace its target.")
   private boolean overwrite;
 
+  @Option(
+      names = "--accept-loss",
+      description =
+          "Copy shards in turn if they can't pause together, as with a full disk. The backup may then have a part of a transaction.")
+  private boolean acceptLoss;
+
   @Parameters(
       paramLabel = "TARGET",
       converter = NotEmpty.class,
@@ -104,7 +112,8 @@ public final class BackupCommand extends Subcommand {
       } else if (ArchiveStores.isUrl(target)) {
         try (S3File object = S3File.open(target, environment.variables())) {
           object.checkUpload(overwrite);
-          BackupDownload.Downloaded backup = download(nodes.client(), scratch, progress);
+          BackupDownload.Downloaded backup =
+              download(nodes.client(), scratch, Optional.empty(), progress);
           object.upload(
               scratch.path(), overwrite, new TransferProgress(target, "uploaded", progress));
           report(backup, spec.commandLine().getOut(), progress);
@@ -114,7 +123,7 @@ public final class BackupCommand extends Subcommand {
         if (Files.exists(BackupWriter.target(file)) && !overwrite) {
           throw new ArchiveStore.ExistsException(target);
         }
-        var backup = BackupDownload.run(nodes.client(), _ -> true, file, progress, pause);
+        var backup = download(nodes.client(), file, Optional.empty(), progress);
         report(backup, spec.commandLine().getOut(), progress);
       }
       return ExitCode.OK;
@@ -130,13 +139,28 @@ public final class BackupCommand extends Subcommand {
 
   /** A shard that is copied again cuts the file back. So only a complete one is passed on. */
   private BackupDownload.Downloaded download(
-      NodeClient node, ScratchFile scratch, ProgressPrinter progress)
+      NodeClient node,
+      ScratchFile scratch,
+      Optional<ScratchCipher> cipher,
+      ProgressPrinter progress)
       throws IOException, InterruptedException {
     try {
-      return BackupDownload.run(node, _ -> true, scratch.path(), progress, pause);
+      return download(node, scratch.path(), cipher, progress);
     } catch (BackupWriter.WriteException e) {
       throw scratch.failure(Objects.requireNonNull(e.getCause()));
     }
+  }
+
+  private BackupDownload.Downloaded download(
+      NodeClient node, Path file, Optional<ScratchCipher> cipher, ProgressPrinter progress)
+      throws IOException, InterruptedException {
+    SetupJson setup = SetupChanges.read(node);
+    if (setup.closed() && setup.users().isEmpty()) {
+      progress.print("memdi: the backup has no users, since only an admin may read them");
+    }
+    var options =
+        new BackupDownload.Options(_ -> true, (_, _) -> true, setup, acceptLoss, cipher, pause);
+    return BackupDownload.run(node, options, file, progress);
   }
 
   private void toPipe(
@@ -145,13 +169,16 @@ public final class BackupCommand extends Subcommand {
     if (streams.isTerminal().getAsBoolean()) {
       throw new IOException("standard output is a terminal: redirect it, or name a file");
     }
-    BackupDownload.Downloaded backup = download(node, scratch, progress);
+    ScratchCipher cipher = new ScratchCipher(); // the reader may be the one that encrypts
+    BackupDownload.Downloaded backup = download(node, scratch, Optional.of(cipher), progress);
     TransferProgress transfer = new TransferProgress(target, "written", progress);
     long total = Files.size(scratch.path());
-    try (InputStream in = Files.newInputStream(scratch.path())) {
+    try (InputStream in = cipher.read(scratch.path())) {
       byte[] buffer = new byte[1 << 16];
       long done = 0;
-      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+      for (int count = in.readNBytes(buffer, 0, buffer.length);
+          count > 0;
+          count = in.readNBytes(buffer, 0, buffer.length)) {
         streams.out().write(buffer, 0, count);
         if (streams.out().checkError()) { // flushes too
           throw new IOException(

@@ -1,7 +1,9 @@
 package dev.memdi.cli.backup;
 
 import dev.memdi.admin.json.Endpoint;
+import dev.memdi.admin.json.SetupJson;
 import dev.memdi.api.ByteSize;
+import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.codec.CopyStream;
@@ -13,6 +15,7 @@ import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.command.document.IncompleteDocuments;
 import dev.memdi.recovery.backup.BackupWriter;
 import dev.memdi.recovery.backup.Part;
+import dev.memdi.recovery.backup.ScratchCipher;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -25,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /** Copies keyspaces of a running cluster into a backup file. */
@@ -45,6 +49,27 @@ public final class BackupDownload {
       Instant begun,
       List<String> copiedInTurn) {}
 
+  /**
+   * What a backup has, and how it is written.
+   *
+   * @param keys accepts the keys to copy, with the name of their keyspace
+   * @param acceptsLoss whether shards that can't pause together are copied in turn
+   * @param pause between two attempts
+   */
+  public record Options(
+      Predicate<Part.Keyspace> keyspaces,
+      BiPredicate<String, Key> keys,
+      SetupJson setup,
+      boolean acceptsLoss,
+      Optional<ScratchCipher> cipher,
+      Duration pause) {
+    /** A plain copy of only these keys. */
+    public static Options of(Predicate<Part.Keyspace> keyspaces, BiPredicate<String, Key> keys) {
+      return new Options(
+          keyspaces, keys, SetupJson.UNKNOWN, false, Optional.empty(), Duration.ofSeconds(1));
+    }
+  }
+
   /** The file's header has the number of each keyspace's shards, so all must begin again. */
   private static final class ShardsChangedException extends IOException {
     private static final long serialVersionUID = 1L;
@@ -57,7 +82,7 @@ public final class BackupDownload {
   private final NodeClient node;
   private final Path file;
   private final ProgressPrinter progress;
-  private final Duration pause;
+  private final Options options;
   private Optional<BackupWriter> written = Optional.empty(); // created when a node has answered
   private List<Part.Keyspace> keyspaces = List.of();
   private final List<String> copiedInTurn = new ArrayList<>(); // names of keyspaces
@@ -66,29 +91,21 @@ public final class BackupDownload {
   private Instant begun = Instant.EPOCH;
   private long keysOfShard;
 
-  private BackupDownload(NodeClient node, Path file, ProgressPrinter progress, Duration pause) {
+  private BackupDownload(NodeClient node, Path file, ProgressPrinter progress, Options options) {
     this.node = node;
     this.file = file;
     this.progress = progress;
-    this.pause = pause;
+    this.options = options;
   }
 
-  /**
-   * Writes a backup of the chosen keyspaces. It replaces {@code file} when it is complete.
-   *
-   * @param pause between two attempts
-   */
+  /** Writes a backup. It replaces {@code file} when it is complete. */
   public static Downloaded run(
-      NodeClient node,
-      Predicate<Part.Keyspace> chosen,
-      Path file,
-      ProgressPrinter progress,
-      Duration pause)
+      NodeClient node, Options options, Path file, ProgressPrinter progress)
       throws IOException, InterruptedException {
     for (int attempt = 1; ; attempt++) {
-      BackupDownload download = new BackupDownload(node, file, progress, pause);
+      BackupDownload download = new BackupDownload(node, file, progress, options);
       try {
-        return download.all(chosen);
+        return download.all();
       } catch (ShardsChangedException e) {
         if (attempt == ATTEMPTS) {
           throw e;
@@ -101,15 +118,15 @@ public final class BackupDownload {
           download.written.get().close();
         }
       }
-      Thread.sleep(pause);
+      Thread.sleep(options.pause);
     }
   }
 
-  private Downloaded all(Predicate<Part.Keyspace> chosen) throws IOException, InterruptedException {
+  private Downloaded all() throws IOException, InterruptedException {
     listed = KeyspaceList.read(node);
     List<Map.Entry<Integer, Part.Keyspace>> inOrder =
         listed.entrySet().stream()
-            .filter(it -> chosen.test(it.getValue()))
+            .filter(it -> options.keyspaces.test(it.getValue()))
             .sorted(Comparator.comparing(it -> !it.getValue().name().equals(Keyspace.DEFAULT)))
             .toList();
     keyspaces = inOrder.stream().map(Map.Entry::getValue).toList();
@@ -162,8 +179,9 @@ public final class BackupDownload {
     }
     if (written.isEmpty()) {
       begun = Instant.ofEpochMilli(head.madeAtMillis());
-      written =
-          Optional.of(BackupWriter.create(file, new Part.Header(keyspaces, head.madeAtMillis())));
+      String setup = options.setup.isInitial() ? "" : options.setup.text();
+      var header = new Part.Header(keyspaces, head.madeAtMillis(), setup);
+      written = Optional.of(BackupWriter.create(file, header, options.cipher));
     }
     return written.get();
   }
@@ -181,6 +199,10 @@ public final class BackupDownload {
       } catch (IOException | MalformedBytesException e) {
         if (e instanceof NodeClient.RefusedException refused && refused.is("denied")) {
           throw e;
+        } else if (!options.acceptsLoss) {
+          throw new IOException(
+              "the shards of keyspace %s can't be copied at one point in time: %s. --accept-loss copies them in turn, so that the backup may have a part of a transaction"
+                  .formatted(keyspace.name(), NodeUrl.reason(e)));
         }
         // A single shard can be read without a commit, and so with a full disk.
         progress.print(
@@ -217,7 +239,7 @@ public final class BackupDownload {
         }
         progress.print("memdi: copying %s again: %s".formatted(what, NodeUrl.reason(e)));
       }
-      Thread.sleep(pause);
+      Thread.sleep(options.pause);
     }
   }
 
@@ -271,7 +293,9 @@ public final class BackupDownload {
         case CopyStream.Head again ->
             throw new MalformedBytesException("the snapshot has two headers");
         case CopyStream.Page page -> {
-          writer.page(new Part.Page(page.entries(), page.collections()));
+          writer.page(
+              new Part.Page(page.entries(), page.collections())
+                  .only(key -> options.keys.test(keyspace, key)));
           if (page.collections()) {
             page.entries().forEach(incomplete::add);
           }

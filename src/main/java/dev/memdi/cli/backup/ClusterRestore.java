@@ -1,6 +1,7 @@
 package dev.memdi.cli.backup;
 
 import dev.memdi.admin.json.Endpoint;
+import dev.memdi.admin.json.SetupJson;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
@@ -16,6 +17,7 @@ import dev.memdi.recovery.backup.BackupReader;
 import dev.memdi.recovery.backup.Part;
 import dev.memdi.search.StoredIndex;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,32 +31,21 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Prepares the keyspaces of a cluster for a checked backup, and writes its keys. */
-final class ClusterRestore {
+public final class ClusterRestore {
   /** The shards that are written at a time. The JDK keeps five idle connections to a node. */
   private static final int LANES = 4;
 
   /** A backup with a larger page gets one lane, since each holds a page in memory. */
   private static final long LARGE_PAGE = 16 << 20;
 
-  /**
-   * What the user has asked for.
-   *
-   * @param names the keyspaces to restore, from their names in the backup to those in the cluster
-   */
-  record Plan(
-      Map<String, String> names,
-      boolean intoExisting,
-      boolean createKeyspaces,
-      boolean keepDeadlines,
-      Optional<String> engine) {}
-
-  private final NodeClient node;
+  private NodeClient node; // of another user once the restore has closed the cluster
   private final CheckedBackup backup;
-  private final Plan plan;
+  private final RestorePlan plan;
   private final ProgressPrinter progress;
   private final Retry retry;
   private final AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
@@ -67,7 +58,8 @@ final class ClusterRestore {
   private long sent; // keys that are written or refused; guarded by this
   private long refused; // guarded by this
 
-  ClusterRestore(NodeClient node, CheckedBackup backup, Plan plan, ProgressPrinter progress) {
+  ClusterRestore(
+      NodeClient node, CheckedBackup backup, RestorePlan plan, ProgressPrinter progress) {
     this.node = node;
     this.backup = backup;
     this.plan = plan;
@@ -75,21 +67,38 @@ final class ClusterRestore {
     this.retry = new Retry(Duration.ofMinutes(1), progress::print);
   }
 
+  /** Writes the backup of one keyspace over the keys that it has, and creates it if need be. */
+  public static void overwrite(
+      NodeClient node, Path file, String keyspace, ProgressPrinter progress)
+      throws IOException, InterruptedException {
+    var backup =
+        CheckedBackup.check(file, keyspace, new CheckedBackup.Choice(List.of(), false), progress);
+    var plan =
+        new RestorePlan(
+            Map.of(keyspace, keyspace),
+            RestorePlan.Existing.OVERWRITTEN,
+            true,
+            false,
+            Optional.empty());
+    var _ = new ClusterRestore(node, backup, plan, progress).run();
+  }
+
   /** Returns the number of keys. Throws unless all are written, and says how many were. */
   long run() throws IOException, InterruptedException {
     try {
-      for (Part.Keyspace missing : check()) {
-        KeyspaceList.create(
-            node,
-            plan.engine.map(it -> KeyspaceList.withEngine(missing, it)).orElse(missing),
-            retry);
+      var check = new RestoreCheck(node, backup, plan, progress);
+      List<Part.Keyspace> missing = check.keyspaces();
+      var wanted = SetupJson.parse(backup.summary().header().setup());
+      try (var setup =
+          new RestoredSetup(node, wanted, check::hasKeys, plan.mayBeOpen(), progress)) {
+        check.space(missing);
+        for (Part.Keyspace keyspace : missing) {
+          KeyspaceList.create(node, keyspace, retry);
+        }
+        node = setup.beforeKeys();
+        writeKeys();
+        setup.afterKeys();
       }
-      for (String name : plan.names.values()) {
-        KeyspaceGrowth.await(node, name, progress::print);
-      }
-      SortedMap<Integer, Part.Keyspace> there = KeyspaceList.read(node);
-      raiseRevisions(there);
-      write(there);
     } catch (UnfitException e) {
       throw e;
     } catch (IOException e) {
@@ -101,17 +110,54 @@ final class ClusterRestore {
                   node.reached(),
                   NodeUrl.reason(e),
                   written() > 0
-                      ? "%nmemdi: run it again with --into-existing %s to write all of them"
-                          .formatted(keyspaceOptions())
+                      ? "%nmemdi: run it again with %s %s to write all of them"
+                          .formatted(
+                              merges() ? "--only-missing" : "--into-existing", keyspaceOptions())
                       : ""),
           e);
     }
-    if (written() < keys()) {
+    if (hasRefusals()) {
       throw new IOException(
           "%d of %s were written to %s. The others are named above"
               .formatted(written(), ProgressPrinter.keys(keys()), node.reached()));
     }
-    return written();
+    return merges() ? written() : written() - sum(tally -> tally.expired);
+  }
+
+  private boolean merges() {
+    return plan.existing() == RestorePlan.Existing.MERGED;
+  }
+
+  private void writeKeys() throws IOException, InterruptedException {
+    for (String name : plan.names().values()) {
+      KeyspaceGrowth.await(node, name, progress::print);
+    }
+    SortedMap<Integer, Part.Keyspace> there = KeyspaceList.read(node);
+    raiseRevisions(there);
+    if (!merges()) {
+      write(there);
+      return;
+    }
+    for (Map.Entry<String, String> names : plan.names().entrySet()) {
+      String name = names.getValue();
+      var missing =
+          new MissingKeys(
+              writes -> node.execute(name, writes),
+              retry,
+              backup.chosen(),
+              (key, kind, reason) -> {
+                if (kind == MissingKeys.Ending.KEPT) {
+                  progress.print("memdi: %s was not merged: %s".formatted(text(name, key), reason));
+                  return;
+                }
+                count(name, 1);
+                if (kind == MissingKeys.Ending.REFUSED) {
+                  report(name, key, reason);
+                }
+              });
+      backup.readKeyspace(names.getKey(), (_, shard, page) -> missing.add(shard, page));
+      missing.finish();
+    }
   }
 
   /**
@@ -119,81 +165,12 @@ final class ClusterRestore {
    */
   private String keyspaceOptions() {
     return "--keyspace "
-        + plan.names.entrySet().stream()
+        + plan.names().entrySet().stream()
             .map(it ->
                 it.getKey().equals(it.getValue())
                     ? it.getKey()
                     : it.getKey() + " --as " + it.getValue())
             .collect(Collectors.joining(","));
-  }
-
-  /** The cluster can't take the backup. Nothing was changed. */
-  private static final class UnfitException extends IOException {
-    private static final long serialVersionUID = 1L;
-
-    UnfitException(String what, String advice) {
-      super(what + ": nothing was written. " + advice);
-    }
-  }
-
-  /** Returns the keyspaces to create. */
-  private List<Part.Keyspace> check() throws IOException {
-    SortedMap<Integer, Part.Keyspace> there = KeyspaceList.read(node);
-    List<Part.Keyspace> missing = new ArrayList<>();
-    List<String> occupied = new ArrayList<>();
-    long present = 0;
-    for (Part.Keyspace old : backup.summary().header().keyspaces()) {
-      String name = plan.names.get(old.name());
-      if (name == null) {
-        continue;
-      }
-      Optional<Integer> first = firstShard(there, name);
-      if (first.isEmpty()) {
-        missing.add(KeyspaceList.copyOf(node, old, name));
-      } else if (first.get() >= Keyspaces.FIRST_LEADERLESS
-          && !old.isLeaderless() // a reserved key of an earlier release must not stop the others
-          && backup.needLeaders().contains(old.name())) {
-        throw new UnfitException(
-            ("the leaderless keyspace %s can't hold the backup's lists, sorted sets, streams, TTLs of"
-                    + " fields, search indexes, scripts or databases 1 to 15")
-                .formatted(name),
-            "Give it leaders");
-      } else if (!plan.intoExisting) {
-        long keys = KeyspaceList.count(node, name, first.get());
-        present += keys;
-        if (keys > 0) {
-          occupied.add(name);
-        }
-      }
-    }
-    boolean known = missing.stream().noneMatch(keyspace -> keyspace.settings().isEmpty());
-    if (!missing.isEmpty() && !(plan.createKeyspaces && known)) {
-      throw new UnfitException(
-          node.reached()
-              + " has no keyspace "
-              + missing.stream().map(Part.Keyspace::name).collect(Collectors.joining(", ")),
-          "Create it with memdi keyspace create"
-              + (known
-                  ? ", or add --create-keyspaces"
-                  : "; the backup does not have its settings"));
-    } else if (present > 0) {
-      throw new UnfitException(
-          "%s has %s already, in %s"
-              .formatted(
-                  node.reached(), ProgressPrinter.keys(present), String.join(", ", occupied)),
-          "To overwrite those that are in the backup, add --into-existing, and name the keyspaces"
-              + " to set back with --keyspace. To put the backup"
-              + " beside them, add --keyspace NAME --as OTHER --create-keyspaces. Functions count"
-              + " as keys, and stay after FLUSHALL: FUNCTION FLUSH deletes them");
-    }
-    return missing;
-  }
-
-  private static Optional<Integer> firstShard(Map<Integer, Part.Keyspace> all, String name) {
-    return all.entrySet().stream()
-        .filter(it -> it.getValue().name().equals(name))
-        .map(Map.Entry::getKey)
-        .findFirst();
   }
 
   /**
@@ -202,9 +179,9 @@ final class ClusterRestore {
    */
   private void raiseRevisions(SortedMap<Integer, Part.Keyspace> there)
       throws IOException, InterruptedException {
-    for (Map.Entry<String, String> names : plan.names.entrySet()) {
+    for (Map.Entry<String, String> names : plan.names().entrySet()) {
       String name = names.getValue();
-      if (firstShard(there.headMap(Keyspaces.FIRST_LEADERLESS), name).isEmpty()) {
+      if (KeyspaceList.firstShard(there.headMap(Keyspaces.FIRST_LEADERLESS), name).isEmpty()) {
         continue;
       }
       String query = "?timeout=15s&keyspace=" + name + "&above=" + floor(names.getKey());
@@ -238,9 +215,9 @@ final class ClusterRestore {
   private void write(SortedMap<Integer, Part.Keyspace> there)
       throws IOException, InterruptedException {
     Map<Integer, RestoredKeys> targets = new HashMap<>(); // by the backup's shards
-    for (Map.Entry<String, String> names : plan.names.entrySet()) {
+    for (Map.Entry<String, String> names : plan.names().entrySet()) {
       int first =
-          firstShard(there, names.getValue())
+          KeyspaceList.firstShard(there, names.getValue())
               .orElseThrow(() -> new IOException("keyspace " + names.getValue() + " was dropped"));
       for (BackupReader.ShardSummary source : backup.shardsOf(names.getKey())) {
         targets.put(
@@ -250,9 +227,7 @@ final class ClusterRestore {
                 retry,
                 Objects.requireNonNull(there.get(first)),
                 first < Keyspaces.FIRST_LEADERLESS,
-                plan.keepDeadlines
-                    ? RestoredTtls.since(source.shard().madeAtMillis())
-                    : RestoredTtls.RESTARTED,
+                backup.chosen().ttls(source.shard()),
                 (key, reason) -> report(names.getValue(), key, reason)));
       }
     }
@@ -274,7 +249,7 @@ final class ClusterRestore {
     }
     for (Definition index : indexes.values()) {
       index.target.writeStrings(List.of(index.entry));
-      count(index.target, 1);
+      count(index.target.name(), 1);
     }
   }
 
@@ -288,21 +263,22 @@ final class ClusterRestore {
       } else if (indexes.put(
               Map.entry(target.name(), StoredIndex.nameOf(key)), new Definition(target, entry))
           != null) {
-        count(target, 1);
+        count(target.name(), 1);
       }
     }
     return new Part.Page(others, page.collections());
   }
 
   private void writeShards(Map<Integer, RestoredKeys> targets, IntPredicate shards) {
-    try (RestoreBatches batches = new RestoreBatches(this::count)) {
+    try (RestoreBatches batches =
+        new RestoreBatches((target, keys) -> count(target.name(), keys))) {
       backup.read(
           shards,
           (_, shard, page) -> {
             if (failure.get() != null) {
               throw new IOException("another lane has failed");
             }
-            RestoredKeys target = Objects.requireNonNull(targets.get(shard));
+            RestoredKeys target = Objects.requireNonNull(targets.get(shard.number()));
             batches.add(target, withoutIndexes(target, page));
           });
       batches.finish();
@@ -313,18 +289,25 @@ final class ClusterRestore {
     }
   }
 
-  private synchronized void count(RestoredKeys target, int more) {
+  private synchronized void count(String keyspace, int more) {
     sent += more;
     progress.update(
-        "%s: %d of %s written".formatted(target.name(), written(), ProgressPrinter.keys(keys())));
+        "%s: %d of %s written".formatted(keyspace, written(), ProgressPrinter.keys(keys())));
   }
 
   private synchronized void report(String keyspace, Key key, String reason) {
     refused++;
+    progress.print("memdi: %s was not restored: %s".formatted(text(keyspace, key), reason));
+  }
+
+  private static String text(String keyspace, Key key) {
     int database = Database.of(key);
-    progress.print(
-        "memdi: key '%s' of keyspace %s%s was not restored: %s"
-            .formatted(key, keyspace, database == 0 ? "" : ", database " + database + ",", reason));
+    return "key '%s' of keyspace %s%s"
+        .formatted(key, keyspace, database == 0 ? "" : ", database " + database + ",");
+  }
+
+  private synchronized boolean hasRefusals() {
+    return refused > 0;
   }
 
   private synchronized long written() {
@@ -332,9 +315,10 @@ final class ClusterRestore {
   }
 
   private long keys() {
-    return plan.names.keySet().stream()
-        .flatMap(name -> backup.shardsOf(name).stream())
-        .mapToLong(BackupReader.ShardSummary::keys)
-        .sum();
+    return sum(tally -> tally.keys);
+  }
+
+  private long sum(ToLongFunction<KeyTally> count) {
+    return plan.names().keySet().stream().map(backup::tallyOf).mapToLong(count).sum();
   }
 }

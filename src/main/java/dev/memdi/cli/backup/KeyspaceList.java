@@ -17,6 +17,8 @@ import dev.memdi.recovery.backup.Part;
 import dev.memdi.search.StoredIndex;
 import java.io.IOException;
 import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -43,6 +45,13 @@ public final class KeyspaceList {
     return keyspaces;
   }
 
+  static Optional<Integer> firstShard(Map<Integer, Part.Keyspace> all, String name) {
+    return all.entrySet().stream()
+        .filter(it -> it.getValue().name().equals(name))
+        .map(Map.Entry::getKey)
+        .findFirst();
+  }
+
   /** Returns the parameters of the route that creates the keyspace. */
   public static SortedMap<String, String> settings(KeyspacesJson.Entry keyspace) {
     SortedMap<String, String> settings = new TreeMap<>();
@@ -62,15 +71,7 @@ public final class KeyspaceList {
       keyspace.grow().ifPresent(grows -> settings.put("grow", grows.toString()));
       settings.put("on-majority-loss", keyspace.onMajorityLoss());
     }
-    keyspace
-        .quota()
-        .ifPresent(quota -> {
-          quota.bytes().ifPresent(limit -> settings.put("bytes", limit.toString()));
-          quota.keys().ifPresent(limit -> settings.put("keys", limit.toString()));
-          quota
-              .writesPerSecond()
-              .ifPresent(limit -> settings.put("writes-per-second", limit.toString()));
-        });
+    keyspace.quota().ifPresent(quota -> settings.putAll(quota.parameters()));
     settings.values().removeIf(String::isEmpty);
     return settings;
   }
@@ -94,7 +95,7 @@ public final class KeyspaceList {
    * Counts the keys of the keyspace with that first shard. Functions count, but scripts and search
    * indexes don't. Needs {@link NodeClient#useAllDatabases}.
    */
-  static long count(NodeClient node, String keyspace, int firstShard) throws IOException {
+  public static long count(NodeClient node, String keyspace, int firstShard) throws IOException {
     Key recent = Database.key(Database.SCRIPTS, Bytes.utf8(ScriptCommand.RECENT_SCRIPTS));
     // Scripts come first, so that a script that is cached meanwhile can't hide a key.
     long scripts =
@@ -119,6 +120,10 @@ public final class KeyspaceList {
     return count.asLong();
   }
 
+  public static boolean evicts(Map<String, String> settings) {
+    return !settings.getOrDefault("eviction", "noeviction").equals("noeviction");
+  }
+
   /** Whether a write needs a causal context to replace the values of its key. */
   static boolean wantsContexts(Part.Keyspace keyspace) {
     return keyspace.keepsSiblings() && !"replace".equals(keyspace.settings().get("blind"));
@@ -135,7 +140,7 @@ public final class KeyspaceList {
   }
 
   /** Creates a keyspace as it was at the backup, and waits until the node serves it. */
-  static void create(NodeClient node, Part.Keyspace keyspace, Retry retry)
+  public static void create(NodeClient node, Part.Keyspace keyspace, Retry retry)
       throws IOException, InterruptedException {
     boolean[] requested = {false};
     retry.run(() -> {

@@ -1,6 +1,9 @@
 package dev.memdi.cli.backup;
 
+import dev.memdi.admin.json.SetupJson;
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
+import dev.memdi.cli.backup.RestorePlan.Existing;
 import dev.memdi.cli.client.ClusterTls;
 import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodeClient;
@@ -8,7 +11,9 @@ import dev.memdi.cli.client.NodesOption;
 import dev.memdi.cli.client.Subcommand;
 import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.cli.terminal.TerminalText;
 import dev.memdi.cli.terminal.TimeText;
+import dev.memdi.command.scan.Glob;
 import dev.memdi.recovery.archive.store.ArchiveStore;
 import dev.memdi.recovery.archive.store.ArchiveStores;
 import dev.memdi.recovery.backup.BackupReader;
@@ -45,15 +50,15 @@ import picocli.CommandLine.Parameters;
           + " and shards. It needs the keyspaces of the backup; --create-keyspaces creates those that"
           + " are missing.",
       "",
-      "The whole backup is checked before the first key is written. Each key gets the TTL that it had"
-          + " left when the backup was made, unless you add --keep-deadlines. A key that the cluster"
-          + " refuses is named, and all others are written. An interrupted restore can be retried"
-          + " with --into-existing.",
+      "Before the first key is written, the whole backup is checked, and whether its keys fit. Keys keep"
+          + " their deadlines. An unused cluster also gets the settings, quotas and users. A key that"
+          + " the cluster refuses is named, and all others are written. An interrupted restore can be"
+          + " retried with --into-existing.",
       "",
       BackupCommand.S3_HELP,
       "",
       NodeAuthentication.HELP
-          + " A restore takes the roles writer and monitor, and operator to create keyspaces.",
+          + " A restore takes the roles writer and monitor, operator for keyspaces and settings, and admin for users.",
       "",
       ClusterTls.HELP
     },
@@ -63,6 +68,7 @@ import picocli.CommandLine.Parameters;
       "",
       "  memdi restore --at http://127.0.0.1:3001 monday.backup",
       "  memdi restore s3://backups/archive --time 14:03 --keyspace default --into-existing",
+      "  memdi restore s3://backups/archive --time 14:03 --match 'session:*' --only-missing",
       "  memdi restore --check s3://backups/shop/monday.backup",
       "  memdi restore --keyspace default --as old --create-keyspaces monday.backup"
     },
@@ -85,11 +91,33 @@ public final class RestoreCommand extends Subcommand {
   private boolean intoExisting;
 
   @Option(
-      names = "--keep-deadlines",
+      names = "--only-missing",
       description =
-          "Keys and fields expire at their original times, by this machine's clock. Those that have"
-              + " expired since stay expired, as tokens and locks must.")
+          "Add absent keys, and absent elements of hashes, sets and sorted sets. Overwrite nothing, and list the keys that can't be merged.")
+  private boolean onlyMissing;
+
+  @Option(
+      names = "--match",
+      paramLabel = "PATTERN",
+      description = "Restore only the keys that match, as in KEYS. It may be repeated.")
+  private List<String> patterns = new ArrayList<>();
+
+  @Option(
+      names = "--restart-ttls",
+      description =
+          "Give keys and fields the TTLs that they had left, so that expired ones return: tokens and locks too.")
+  private boolean restartTtls;
+
+  @Option(
+      names = "--keep-deadlines",
+      description = "The opposite of --restart-ttls, and the default.")
   private boolean keepDeadlines;
+
+  @Option(
+      names = "--open",
+      description =
+          "Restore the keys of a cluster with passwords into one that needs none, and leave it open.")
+  private boolean open;
 
   @Option(
       names = "--create-keyspaces",
@@ -121,7 +149,7 @@ public final class RestoreCommand extends Subcommand {
       names = "--time",
       paramLabel = "TIME",
       description =
-          "SOURCE is an archive: take each keyspace's last point before this time. Give latest, or a time like "
+          "SOURCE is an archive: take the state just before this time. Give latest, or a time like "
               + TimeText.EXAMPLES
               + ". Without a zone, it is this machine's.")
   private Optional<String> time = Optional.empty();
@@ -144,6 +172,45 @@ public final class RestoreCommand extends Subcommand {
 
   @Override
   public Integer call() throws InterruptedException {
+    checkOptions();
+    Optional<Instant> until = time.map(this::until);
+    var choice =
+        new CheckedBackup.Choice(
+            patterns.stream().map(it -> Glob.of(Bytes.wrap(TerminalText.encode(it)))).toList(),
+            restartTtls);
+    ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
+    try (ScratchFile scratch = new ScratchFile(environment().variables())) {
+      Optional<NodeClient> node =
+          check || toFile.isPresent()
+              ? Optional.empty()
+              : Optional.of(at.nodes("--to", to).client());
+      Path file =
+          until.isPresent()
+              ? replay(until.get(), choice, scratch, progress)
+              : BackupSource.fetch(source, environment(), scratch, progress);
+      CheckedBackup backup = CheckedBackup.check(file, source, choice, progress);
+      describe(backup.summary());
+      Map<String, String> names = names(backup.summary().header());
+      if (onlyMissing && keyspaces.isEmpty()) {
+        names.keySet().removeAll(leaderless(backup.summary().header(), progress));
+      } else if (intoExisting && keyspaces.isEmpty()) {
+        long millis =
+            until
+                .map(it -> Math.min(it.toEpochMilli(), System.currentTimeMillis()))
+                .orElse(backup.summary().header().madeAtMillis());
+        names.keySet().removeAll(outdatedCopies(backup, millis, progress));
+      }
+      if (node.isPresent()) {
+        restore(node.get(), backup, names, progress);
+      }
+      return ExitCode.OK;
+    } catch (IOException e) {
+      progress.print("memdi: " + e.getMessage());
+      return ExitCode.SOFTWARE;
+    }
+  }
+
+  private void checkOptions() {
     require(
         !check || (to.isEmpty() && at.given().isEmpty()),
         "--check reads only the file: give either a node or --check");
@@ -159,62 +226,39 @@ public final class RestoreCommand extends Subcommand {
                 && at.given().isEmpty()
                 && as.isEmpty()
                 && !intoExisting
+                && !onlyMissing
                 && !createKeyspaces),
-        "--to-file writes into no cluster: leave out --at, --as, --into-existing and --create-keyspaces");
+        "--to-file writes into no cluster: leave out --at, --as, --into-existing, --only-missing and --create-keyspaces");
     require(
-        toFile.isEmpty() || !keepDeadlines,
-        "the file of --to-file has the original deadlines: add --keep-deadlines when you restore it");
-    Optional<Long> until = time.map(this::until);
-    ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
-    try (ScratchFile scratch = new ScratchFile(environment().variables())) {
-      Optional<NodeClient> node =
-          check || toFile.isPresent()
-              ? Optional.empty()
-              : Optional.of(at.nodes("--to", to).client());
-      Path file =
-          until.isPresent()
-              ? replay(until.get(), scratch, progress)
-              : BackupSource.fetch(source, environment(), scratch, progress);
-      CheckedBackup backup = CheckedBackup.check(file, source, progress);
-      describe(backup.summary());
-      Map<String, String> names = names(backup.summary().header());
-      if (intoExisting && keyspaces.isEmpty()) {
-        long millis =
-            until
-                .map(it -> Math.min(it, System.currentTimeMillis()))
-                .orElse(backup.summary().header().madeAtMillis());
-        names.keySet().removeAll(outdatedCopies(backup, millis, progress));
-      }
-      if (node.isPresent()) {
-        restore(node.get(), backup, names, progress);
-      }
-      return ExitCode.OK;
-    } catch (IOException e) {
-      progress.print("memdi: " + e.getMessage());
-      return ExitCode.SOFTWARE;
-    }
+        toFile.isEmpty() || !restartTtls,
+        "the file of --to-file has the original deadlines: add --restart-ttls when you restore it");
+    require(!restartTtls || !keepDeadlines, "give either --restart-ttls or --keep-deadlines");
+    require(
+        !onlyMissing || !intoExisting,
+        "--into-existing overwrites, and --only-missing does not: give one");
   }
 
   /** A time in the future would restore what the user wants to undo. Its zone is often wrong. */
-  private long until(String text) {
+  private Instant until(String text) {
     if (List.of("latest", "now").contains(text.strip().toLowerCase(Locale.ROOT))) {
-      return Long.MAX_VALUE;
+      return Instant.ofEpochMilli(Long.MAX_VALUE);
     }
     ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
     try {
-      long millis = TimeText.parse(text, now).toInstant().toEpochMilli();
+      Instant moment = TimeText.parse(text, now).toInstant();
       require(
-          millis <= now.plusMinutes(1).toInstant().toEpochMilli(),
+          !moment.isAfter(now.plusMinutes(1).toInstant()),
           "--time: %s is in the future. Check the zone, or give latest"
-              .formatted(TimeText.format(millis, now.getZone())));
-      return millis;
+              .formatted(TimeText.format(moment, now.getZone())));
+      return moment;
     } catch (DateTimeException e) {
       throw usageError("--time '%s': %s".formatted(text, e.getMessage()));
     }
   }
 
-  /** Returns a backup file with the archive's last point before that time. */
-  private Path replay(long until, ScratchFile scratch, ProgressPrinter progress)
+  /** Returns a backup file with the archive's state before that time. */
+  private Path replay(
+      Instant until, CheckedBackup.Choice choice, ScratchFile scratch, ProgressPrinter progress)
       throws IOException {
     if (toFile.filter(Files::exists).isPresent()) {
       throw new IOException(toFile.get() + " exists: choose another name");
@@ -223,7 +267,8 @@ public final class RestoreCommand extends Subcommand {
     var transfer = new TransferProgress(source, "received", progress);
     try (ArchiveStore store =
         ArchiveStores.open(source, environment().variables(), transfer::retrying)) {
-      new ArchiveRestore(store, until, ZoneId.systemDefault(), scratch.directory(), progress)
+      new ArchiveRestore(
+              store, until, choice::of, ZoneId.systemDefault(), scratch.directory(), progress)
           .toFile(file, keyspaces);
     }
     return file;
@@ -263,6 +308,19 @@ public final class RestoreCommand extends Subcommand {
     return outdated;
   }
 
+  private static List<String> leaderless(Part.Header header, ProgressPrinter progress) {
+    List<String> names =
+        header.keyspaces().stream()
+            .filter(Part.Keyspace::isLeaderless)
+            .map(Part.Keyspace::name)
+            .toList();
+    names.forEach(name ->
+        progress.print(
+            "memdi: warning: keyspace %s is left out: --only-missing needs leaders"
+                .formatted(name)));
+    return names;
+  }
+
   private void restore(
       NodeClient node, CheckedBackup backup, Map<String, String> names, ProgressPrinter progress)
       throws IOException, InterruptedException {
@@ -272,7 +330,20 @@ public final class RestoreCommand extends Subcommand {
               .formatted(String.join(", ", names.keySet())));
     }
     node.useAllDatabases();
-    var plan = new ClusterRestore.Plan(names, intoExisting, createKeyspaces, keepDeadlines, engine);
+    var existing =
+        onlyMissing ? Existing.MERGED : intoExisting ? Existing.OVERWRITTEN : Existing.REFUSED;
+    var plan = new RestorePlan(names, existing, createKeyspaces, open, engine);
+    long expired = names.keySet().stream().mapToLong(it -> backup.tallyOf(it).expired).sum();
+    if (expired > 0) {
+      progress.print(
+          "%s expired since then; --restart-ttls would bring them back"
+              .formatted(ProgressPrinter.keys(expired)));
+    }
+    if (!patterns.isEmpty()
+        && names.keySet().stream().allMatch(it -> backup.tallyOf(it).keys == 0)) {
+      throw new IOException(
+          "no key of %s matches %s".formatted(source, String.join(" or ", patterns)));
+    }
     long written = new ClusterRestore(node, backup, plan, progress).run();
     PrintWriter out = spec.commandLine().getOut();
     out.printf("%s were written to %s%n", ProgressPrinter.keys(written), node.reached());
@@ -283,7 +354,7 @@ public final class RestoreCommand extends Subcommand {
     out.flush();
   }
 
-  private void describe(BackupReader.Summary summary) {
+  private void describe(BackupReader.Summary summary) throws IOException {
     long madeAt = summary.header().madeAtMillis();
     PrintWriter out = spec.commandLine().getOut();
     out.printf(
@@ -295,6 +366,11 @@ public final class RestoreCommand extends Subcommand {
             ? "as of " + TimeText.format(madeAt, ZoneId.systemDefault())
             : "started at %s by the node's clock".formatted(Instant.ofEpochMilli(madeAt)));
     if (check) {
+      if (!summary.header().setup().isEmpty()) {
+        SetupJson setup = SetupJson.parse(summary.header().setup());
+        setup.settings().forEach((key, value) -> out.printf("  setting %s = %s%n", key, value));
+        setup.users().ifPresent(users -> users.keySet().forEach(it -> out.println("  user " + it)));
+      }
       for (Part.Keyspace keyspace : summary.header().keyspaces()) {
         if (!keyspace.settings().isEmpty()) {
           out.printf(

@@ -71,7 +71,7 @@ public final class NodeAuthentication {
     return new ParameterException(spec.commandLine(), message);
   }
 
-  private static NodeAuthentication basic(String user, String secret) {
+  static NodeAuthentication basic(String user, String secret) {
     byte[] pair = (user + ":" + secret).getBytes(UTF_8);
     return new NodeAuthentication("Basic " + Base64.getEncoder().encodeToString(pair));
   }

@@ -6,7 +6,15 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.memdi.admin.json.Endpoint;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
 import dev.memdi.api.RefusalKind;
+import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.codec.OperationCodec;
+import dev.memdi.api.codec.OutcomeCodec;
 import dev.memdi.cli.terminal.TerminalText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** An HTTP client for a cluster, for the commands that ask any of its nodes. */
@@ -40,7 +49,7 @@ public final class NodeClient {
   private final List<URI> nodes;
   private final NodeAuthentication user;
   private final ClusterTls tls;
-  private boolean allDatabases;
+  private final Map<String, String> commonHeaders = new ConcurrentHashMap<>();
   private int readMillis = READ_MILLIS;
   private volatile int current; // the node that was reached last
 
@@ -65,7 +74,33 @@ public final class NodeClient {
 
   /** Makes all further requests count all databases, and name keys as they are stored. */
   public void useAllDatabases() {
-    allDatabases = true;
+    commonHeaders.put("Memdi-Databases", "all");
+  }
+
+  /** Makes all further writes those of a standby, or ordinary ones again. */
+  public void writeAsStandby(boolean standby) {
+    commonHeaders.compute("Memdi-Standby", (_, _) -> standby ? "yes" : null);
+  }
+
+  /** Returns a client of the same nodes for another user. */
+  public NodeClient as(String name, String secret) {
+    NodeClient other = new NodeClient(nodes, NodeAuthentication.basic(name, secret), tls);
+    other.commonHeaders.putAll(commonHeaders);
+    return other;
+  }
+
+  /** Executes {@link Operation.Steps} at the same time, and returns the outcome of each. */
+  public List<Outcome> execute(String keyspace, List<? extends Operation> writes)
+      throws IOException {
+    ByteWriter out = new ByteWriter();
+    writes.forEach(write -> OperationCodec.write(write, out));
+    String query = ClusterCommand.query(Map.of("keyspace", keyspace, "ack", "quorum"));
+    ByteReader in = new ByteReader(Bytes.wrap(post("/import" + query, out.toBytes().array())));
+    try {
+      return writes.stream().map(_ -> OutcomeCodec.read(in)).toList();
+    } catch (MalformedBytesException e) {
+      throw new IOException("the answer was cut short", e);
+    }
   }
 
   /** A node answered with an error. */
@@ -278,9 +313,7 @@ public final class NodeClient {
       connection.setFixedLengthStreamingMode(length.getAsInt());
     }
     headers.forEach(connection::setRequestProperty);
-    if (allDatabases) {
-      connection.setRequestProperty("Memdi-Databases", "all");
-    }
+    commonHeaders.forEach(connection::setRequestProperty);
     user.addTo(connection);
     tls.addTo(connection);
     connection.connect();

@@ -2,7 +2,10 @@ package dev.memdi.cli.client;
 
 import dev.memdi.admin.json.Endpoint;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -41,6 +44,23 @@ public final class Retry {
   /** The request to retry. It must be idempotent. */
   public interface Attempt {
     void run() throws IOException;
+  }
+
+  /** A request with an answer. */
+  public interface Query<T> {
+    T ask() throws IOException;
+  }
+
+  /** Like {@link #run}. An interruption is an {@link InterruptedIOException}. */
+  public <T> T get(Query<T> query) throws IOException {
+    List<T> answer = new ArrayList<>();
+    try {
+      run(() -> answer.add(query.ask()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted");
+    }
+    return answer.getFirst();
   }
 
   /** Runs {@code attempt} until it succeeds. Throws the last error if the time is over. */

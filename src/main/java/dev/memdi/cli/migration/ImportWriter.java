@@ -14,11 +14,6 @@ import dev.memdi.api.RefusalKind;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
-import dev.memdi.api.codec.ByteReader;
-import dev.memdi.api.codec.ByteWriter;
-import dev.memdi.api.codec.MalformedBytesException;
-import dev.memdi.api.codec.OperationCodec;
-import dev.memdi.api.codec.OutcomeCodec;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.Retry;
 import dev.memdi.command.registry.DataCommands;
@@ -51,7 +46,7 @@ import java.util.stream.Stream;
  * <p>The shards are those at the start of the import. After a resharding, a write may be a
  * transaction over several of the new ones.
  */
-final class ImportWriter {
+public final class ImportWriter {
   private static final int MAX_STEPS = 16_384;
   private static final int MAX_BYTES = 4 << 20;
   private static final int ALL = -1; // in place of a shard
@@ -69,11 +64,15 @@ final class ImportWriter {
   private long bytes;
   private CompletableFuture<?> sent = CompletableFuture.completedFuture(null);
 
-  ImportWriter(RemoteKeyspace keyspace, String markerName, Consumer<String> warnings) {
+  /**
+   * @param shards for which it has markers. With one, each batch is a transaction
+   */
+  public ImportWriter(
+      RemoteKeyspace keyspace, String markerName, int shards, Consumer<String> warnings) {
     this.keyspace = keyspace;
     this.warnings = warnings;
     this.markerPrefix = Database.key(Database.SCRIPTS, Bytes.utf8(markerName + "{")).bytes();
-    this.markers = Database.hiddenInEachShard(markerName, keyspace.entry().shards());
+    this.markers = Database.hiddenInEachShard(markerName, shards);
     this.values = markers.stream().map(this::marker).toArray(Bytes[]::new);
   }
 
@@ -91,7 +90,7 @@ final class ImportWriter {
   }
 
   /** Sets the markers. From now on each write gives them a new value that starts so. */
-  void mark(String start) {
+  public void mark(String start) {
     changeMarkers(_ -> Bytes.utf8(start + random()));
   }
 
@@ -109,12 +108,17 @@ final class ImportWriter {
     return HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
   }
 
+  /** The first marker, as it was read or last written. Call it between two batches. */
+  public String marker() {
+    return values[0].utf8();
+  }
+
   /** Whether an import has begun and not ended. */
   boolean hasMarkers() {
     return Stream.of(values).anyMatch(value -> !value.isEmpty());
   }
 
-  void unmark() {
+  public void unmark() {
     changeMarkers(_ -> Bytes.EMPTY);
   }
 
@@ -125,7 +129,7 @@ final class ImportWriter {
     flush();
   }
 
-  void add(Step step) {
+  public void add(Step step) {
     int size = OperationSize.of(step);
     if (batch.size() == MAX_STEPS || bytes + size > MAX_BYTES) {
       send();
@@ -135,7 +139,7 @@ final class ImportWriter {
   }
 
   /** Returns when all steps are committed. */
-  void flush() {
+  public void flush() {
     send();
     send(); // waits for the first
   }
@@ -168,7 +172,7 @@ final class ImportWriter {
   }
 
   /** Executes a command that may take effect twice, apart from the batches. Errors are replies. */
-  ReplyValue runRepeatable(Step step) {
+  public ReplyValue runRepeatable(Step step) {
     ReplyValue[] reply = new ReplyValue[1];
     keyspace.retry(() -> {
       Operation write = new Operation.Steps(List.of(), List.of(step));
@@ -271,7 +275,7 @@ final class ImportWriter {
               : new IOException(why.message());
       case Outcome.Refused(Refusal.Busy why) ->
           throw new ImportException(
-              "the keys do not fit into %s: free up space, and run the import again"
+              "the keys do not fit into %s: free up space, and run the command again"
                   .formatted(why.what()));
       case Outcome.Refused(Refusal why) -> throw failure(steps.getFirst(), why.message());
       case Outcome.Done _ -> throw new ImportException("unexpected answer: %s".formatted(outcome));
@@ -311,14 +315,6 @@ final class ImportWriter {
   }
 
   private List<Outcome> post(List<Operation> operations) throws IOException {
-    ByteWriter out = new ByteWriter();
-    operations.forEach(operation -> OperationCodec.write(operation, out));
-    String route = "/import" + keyspace.query() + "&ack=quorum";
-    ByteReader in = new ByteReader(Bytes.wrap(keyspace.node().post(route, out.toBytes().array())));
-    try {
-      return operations.stream().map(_ -> OutcomeCodec.read(in)).toList();
-    } catch (MalformedBytesException e) {
-      throw new IOException("the answer was cut short", e);
-    }
+    return keyspace.node().execute(keyspace.entry().keyspace(), operations);
   }
 }

@@ -64,7 +64,11 @@ final class ImportedKeyspace implements ImportTarget {
     String markers =
         ImportMarkers.NAME + (existing == Existing.KEPT ? "-" + source.hashCode() : "");
     this.writer =
-        new ImportWriter(keyspace, markers, line -> progress.update("memdi: warning: " + line));
+        new ImportWriter(
+            keyspace,
+            markers,
+            keyspace.entry().shards(),
+            line -> progress.update("memdi: warning: " + line));
   }
 
   /** Throws if the keyspace can't take an import. Returns whether keys must be deleted first. */

@@ -22,16 +22,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A keyspace of a cluster, whose keys are read from the copy that backups use. */
-record RemoteKeyspace(NodeClient node, KeyspacesJson.Entry entry) {
+public record RemoteKeyspace(NodeClient node, KeyspacesJson.Entry entry) {
   private static final Retry RETRY = new Retry(Duration.ofMinutes(1));
 
   /** Receives a string or a part of a collection. Its TTLs count from about {@code millis}. */
-  interface Visitor {
+  public interface Visitor {
     void visit(int shard, long millis, Result.Entry entry, @Nullable CollectionPart part)
         throws IOException;
   }
 
-  static RemoteKeyspace find(NodeClient node, String name) throws IOException {
+  public static RemoteKeyspace find(NodeClient node, String name) throws IOException {
     node.useAllDatabases();
     return node.get(Endpoint.KEYSPACES.with("?timeout=15s")).keyspaces().stream()
         .filter(it -> it.keyspace().equals(name))
@@ -90,7 +90,7 @@ record RemoteKeyspace(NodeClient node, KeyspacesJson.Entry entry) {
   }
 
   /** Retries an attempt while the cluster may only be changing its leaders. */
-  void retry(Retry.Attempt attempt) {
+  public void retry(Retry.Attempt attempt) {
     try {
       RETRY.run(attempt);
     } catch (IOException | InterruptedException e) {
@@ -99,7 +99,7 @@ record RemoteKeyspace(NodeClient node, KeyspacesJson.Entry entry) {
   }
 
   /** The keyspace with the shards that it has now. */
-  RemoteKeyspace current() throws IOException {
+  public RemoteKeyspace current() throws IOException {
     return find(node, entry.keyspace());
   }
 
@@ -107,7 +107,7 @@ record RemoteKeyspace(NodeClient node, KeyspacesJson.Entry entry) {
    * Reads all keys: from one point in time if the keyspace has leaders. Fails if it was resharded
    * since it was found, so each attempt needs {@link #current}.
    */
-  void read(Visitor visitor) throws IOException {
+  public void read(Visitor visitor) throws IOException {
     // not query(): by its timeout, nodes recognize readers that would overlook a resharding
     String query = "?timeout=20s&keyspace=" + ClusterCommand.escape(entry.keyspace());
     int count = entry.isLeaderless() ? 1 : entry.shards();

@@ -18,7 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -137,12 +136,9 @@ final class SettingsApplier {
       throw new ImportException(
           "the keyspace has more bytes already, so it would evict keys or refuse writes");
     }
-    Map<String, String> limits = new TreeMap<>(Map.of("bytes", setting.value()));
-    Optional<KeyspacesJson.Limits> others = keyspace.quota(); // the route removes absent limits
-    others.flatMap(it -> it.keys()).ifPresent(it -> limits.put("keys", it.toString()));
-    others
-        .flatMap(it -> it.writesPerSecond())
-        .ifPresent(it -> limits.put("writes-per-second", it.toString()));
+    // the route removes absent limits
+    Map<String, String> limits = keyspace.quota().orElse(KeyspacesJson.Limits.NONE).parameters();
+    limits.put("bytes", setting.value());
     var _ = node.send(Endpoint.SET_QUOTA.at(plan.keyspace).with(ClusterCommand.query(limits)));
   }
 

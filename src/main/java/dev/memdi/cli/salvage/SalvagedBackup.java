@@ -1,11 +1,12 @@
 package dev.memdi.cli.salvage;
 
 import dev.memdi.admin.json.KeyspacesJson;
+import dev.memdi.admin.json.SetupJson;
 import dev.memdi.api.ByteSize;
 import dev.memdi.api.Result;
-import dev.memdi.api.codec.Freeze;
 import dev.memdi.cli.backup.BackupText;
 import dev.memdi.cli.backup.KeyspaceList;
+import dev.memdi.cli.backup.SetupChanges;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.recovery.backup.BackupWriter;
 import dev.memdi.recovery.backup.Part;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Writes what a salvage finds as an ordinary backup. */
@@ -53,7 +55,7 @@ final class SalvagedBackup implements SalvageOutput, Closeable {
                 stored.engine(),
                 "",
                 "",
-                Freeze.State.OPEN,
+                "",
                 survivors.grows(stored)));
     settings.putIfAbsent("mode", "leader");
     for (String name : LIVE) {
@@ -68,7 +70,18 @@ final class SalvagedBackup implements SalvageOutput, Closeable {
     this.keyspaces = stored.stream().map(it -> part(it, survivors)).toList();
     this.shardTime = shardTime;
     this.nowMillis = nowMillis;
-    writer = BackupWriter.create(file, new Part.Header(keyspaces, shardTime));
+    SetupJson setup = setup(stored);
+    var header = new Part.Header(keyspaces, shardTime, setup.isInitial() ? "" : setup.text());
+    writer = BackupWriter.create(file, header);
+  }
+
+  /** Whoever can read the directories can read the hashes too. */
+  private SetupJson setup(List<Survivors.StoredKeyspace> stored) {
+    SortedMap<String, KeyspacesJson.Limits> quotas = new TreeMap<>();
+    stored.forEach(it -> quotas.put(it.name(), KeyspacesJson.Limits.of(survivors.quota(it))));
+    var users = Optional.of(survivors.users());
+    boolean closed = survivors.hadUserFile() || SetupChanges.closesDefault(users);
+    return new SetupJson("", closed, survivors.settings(), quotas, users);
   }
 
   @Override

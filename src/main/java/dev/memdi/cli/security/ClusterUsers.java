@@ -40,7 +40,7 @@ public record ClusterUsers(NodeClient node) {
   }
 
   /** Returns the node's message. */
-  String remove(String name) throws IOException {
+  public String remove(String name) throws IOException {
     return message(node.send(target(Endpoint.REMOVE_USER, name)));
   }
 

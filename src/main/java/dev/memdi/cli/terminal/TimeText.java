@@ -78,10 +78,19 @@ public final class TimeText {
 
   /** As in {@code 2027-01-05 15:03:00.000 +01:00 (Europe/Berlin)}. {@link #parse} reads it. */
   public static String format(long millis, ZoneId zone) {
-    ZonedDateTime time = Instant.ofEpochMilli(millis).atZone(zone);
+    return format(Instant.ofEpochMilli(millis), zone);
+  }
+
+  /** The same, with microseconds if the time has any. */
+  public static String format(Instant instant, ZoneId zone) {
+    ZonedDateTime time = instant.atZone(zone);
+    int micros = time.getNano() / 1000 % 1000;
     String offset = time.getOffset().equals(ZoneOffset.UTC) ? "UTC" : time.getOffset().getId();
     boolean isNamed = !zone.normalized().equals(time.getOffset());
-    return PRINTED.format(time) + " " + offset + (isNamed ? " (" + zone + ")" : "");
+    return PRINTED.format(time)
+        + (micros == 0 ? " " : String.format(Locale.ROOT, "%03d ", micros))
+        + offset
+        + (isNamed ? " (" + zone + ")" : "");
   }
 
   /**

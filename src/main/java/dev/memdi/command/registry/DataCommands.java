@@ -146,6 +146,13 @@ public final class DataCommands {
     return step(arguments, database, epochMillis, seed, ClusterView.Node.LATEST);
   }
 
+  /** A tool's command on one stored key. The node that gets it chooses its time and its seed. */
+  public static Step.Call stepOn(Key key, String command, List<Bytes> arguments) {
+    List<Bytes> words = new ArrayList<>(List.of(Bytes.utf8(command), Database.name(key)));
+    words.addAll(arguments);
+    return step(words, Database.of(key), 0, 0);
+  }
+
   /** The same with the behaviour of the cluster's feature level. */
   public static Step.Call step(
       List<Bytes> arguments, int database, long epochMillis, long seed, int clusterLevel) {

@@ -187,7 +187,11 @@ public final class KeyUses {
 
   private static boolean returnsData(ElementEdit edit) {
     return switch (edit) {
-      case ElementEdit.Put _, ElementEdit.Remove _, ElementEdit.Retime _, ElementEdit.Restore _ ->
+      case ElementEdit.Put _,
+          ElementEdit.Remove _,
+          ElementEdit.Retime _,
+          ElementEdit.Restore _,
+          ElementEdit.Patch _ ->
           false;
       case ElementEdit.Take _, ElementEdit.Increase _, ElementEdit.IncreaseDecimal _ -> true;
     };

@@ -78,7 +78,8 @@ public final class ElementNeeds {
     return switch (edit) {
       case ElementEdit.Put put -> put.elements().stream().map(Element::name).toList();
       case ElementEdit.Remove(List<Bytes> names) -> names;
-      case ElementEdit.Take _, ElementEdit.Retime _, ElementEdit.Restore _ -> List.of();
+      case ElementEdit.Take _, ElementEdit.Retime _, ElementEdit.Restore _, ElementEdit.Patch _ ->
+          List.of();
       case ElementEdit.Increase increase -> List.of(increase.name());
       case ElementEdit.IncreaseDecimal increase -> List.of(increase.name());
     };

@@ -66,7 +66,8 @@ final class CollectionOperations {
         }
         yield new Result.Counted(exists ? 1 : 0);
       }
-      case ElementEdit.Restore _ -> throw new IllegalArgumentException("needs a leader");
+      case ElementEdit.Restore _, ElementEdit.Patch _ ->
+          throw new IllegalArgumentException("needs a leader");
       case ElementEdit.Take _, ElementEdit.IncreaseDecimal _ ->
           throw new IllegalArgumentException("needs the sequencer: " + alter.edit().getClass());
     };

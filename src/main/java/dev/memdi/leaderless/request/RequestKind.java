@@ -93,7 +93,8 @@ enum RequestKind {
       case ElementEdit.Remove _,
           ElementEdit.Increase _,
           ElementEdit.Retime _,
-          ElementEdit.Restore _ ->
+          ElementEdit.Restore _,
+          ElementEdit.Patch _ ->
           false;
     };
   }

@@ -31,9 +31,6 @@ public final class InitialAccess {
   private static final Logger LOG = LoggerFactory.getLogger(InitialAccess.class);
   private static final String FILE = "memdi.access.file";
 
-  /** A file in the data directory of a node that has had users. */
-  private static final String MARK = "had-users";
-
   private InitialAccess() {}
 
   /**
@@ -82,7 +79,7 @@ public final class InitialAccess {
           });
       return Optional.empty();
     }
-    if (Files.exists(data.resolve(MARK))) {
+    if (Files.exists(data.resolve(DataDirectory.HAD_USERS))) {
       return Optional.of(config);
     }
     warnings.accept(
@@ -120,12 +117,13 @@ public final class InitialAccess {
   private static void mark(Path data, Settings settings) {
     if (!settings.storesOnDisk()
         || !settings.cluster().keyspaces().areOnDisk()
-        || Files.exists(data.resolve(MARK))) {
+        || Files.exists(data.resolve(DataDirectory.HAD_USERS))) {
       return;
     }
     try {
       DurableFile.createPrivateDirectory(data);
-      DurableFile.replace(data.resolve(MARK), "This node does not start without its users.\n");
+      DurableFile.replace(
+          data.resolve(DataDirectory.HAD_USERS), "This node does not start without its users.\n");
     } catch (IOException e) {
       LOG.debug("cannot write to {}", data, e); // PreflightChecks says what to do
     }

@@ -33,7 +33,8 @@ final class ArchiveObject implements Closeable {
   /** The kinds of the first record, and of the blocks that follow it. */
   enum Kind {
     SEGMENT(1, 2),
-    PART(3, 4);
+    PART(3, 4),
+    SETUP(6, 7);
 
     private final int head;
     private final int block;

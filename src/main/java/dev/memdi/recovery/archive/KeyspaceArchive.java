@@ -359,6 +359,17 @@ public final class KeyspaceArchive {
     }
   }
 
+  /** The point after the one that was found, unless that ends its span. */
+  public Optional<SegmentHead.Point> pointAfter(Found found) throws IOException {
+    for (long number = found.point().segment() + 1; number <= found.span.last.segment(); number++) {
+      Optional<SegmentHead> head = head(number);
+      if (head.isEmpty() || head.get().hasPoint()) {
+        return head.map(SegmentHead::latest);
+      }
+    }
+    return Optional.empty();
+  }
+
   /** A binary search. Returns nothing if it meets a damaged head, which changes the spans. */
   private Optional<SegmentHead> search(Span span, long millis) throws IOException {
     SegmentHead.Point best = span.last.millis() <= millis ? span.last : span.first;

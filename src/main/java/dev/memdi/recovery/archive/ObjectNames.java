@@ -1,5 +1,6 @@
 package dev.memdi.recovery.archive;
 
+import dev.memdi.api.Keyspace;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.MatchResult;
@@ -14,6 +15,8 @@ public final class ObjectNames {
   static final Pattern COPY = Pattern.compile("([^/]+)/copy/(\\d{14})-([0-9a-z]+)\\.backup");
 
   static final Pattern DROP = Pattern.compile("([^/]+)/dropped/(\\d{14})");
+
+  static final String SETUPS = Keyspace.DEFAULT + "/setup/";
 
   private ObjectNames() {}
 

@@ -16,6 +16,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,12 @@ public final class PointReplay implements Closeable {
   /** Gets each shard at each point: all points of shard 0 first. */
   public interface Visitor {
     void reached(int shard, SegmentHead.Point point, ShardReplay state) throws IOException;
+  }
+
+  /** Gets the entries before each point, and may apply them. */
+  interface Driver {
+    /** Returns whether the replay applies the rest, and continues with that shard. */
+    boolean drive(PointEntries entries) throws IOException;
   }
 
   /**
@@ -91,14 +98,63 @@ public final class PointReplay implements Closeable {
       Workspace workspace,
       Visitor visitor)
       throws IOException {
+    return run(archive, base, lastSegment, workspace, _ -> true, visitor);
+  }
+
+  static SegmentHead.Point run(
+      KeyspaceArchive archive,
+      StoredBase base,
+      long lastSegment,
+      Workspace workspace,
+      Driver driver,
+      Visitor visitor)
+      throws IOException {
     try (PointReplay replay = new PointReplay(archive, base, workspace)) {
       replay.spoolUpTo(lastSegment);
       for (int shard = 0; shard < replay.spools.size(); shard++) {
-        replay.replay(shard, visitor);
+        try (ShardReplay state = replay.newState(shard, 1)) {
+          replay.replay(shard, state, new ArrayDeque<>(), driver, visitor);
+        }
+        replay.spools.get(shard).close();
       }
       replay.endPart();
       return replay.first.latest();
     }
+  }
+
+  /**
+   * Rebuilds all shards of a point, and passes each on before it is filled, with a queue that gets
+   * the entries after the point. The receiver closes them, also after an exception.
+   */
+  static void keep(
+      KeyspaceArchive archive,
+      KeyspaceArchive.Found found,
+      Workspace workspace,
+      BiConsumer<ShardReplay, Deque<Entry>> receiver)
+      throws IOException {
+    long segment = found.point().segment();
+    try (var replay = new PointReplay(archive, archive.baseFor(found.span(), segment), workspace)) {
+      replay.spoolUpTo(segment);
+      for (int shard = 0; shard < replay.spools.size(); shard++) {
+        ShardReplay state = replay.newState(shard, replay.spools.size());
+        Deque<Entry> later = new ArrayDeque<>();
+        receiver.accept(state, later);
+        Deque<Entry> read = new ArrayDeque<>();
+        replay.replay(shard, state, read, _ -> true, (_, _, _) -> {});
+        for (; PointEntries.refill(read, replay.spools.get(shard)); read.clear()) {
+          later.addAll(read);
+        }
+      }
+      replay.endPart();
+    }
+  }
+
+  /**
+   * @param sharing the number of states that share the heap
+   */
+  private ShardReplay newState(int shard, int sharing) {
+    var spill = new ShardReplay.Spill(workspace.scratch, workspace.heapBytes / sharing);
+    return ShardReplay.inHeap(first.to().firstShard() + shard, spill);
   }
 
   /** Starts with the base's own segment, which may have entries after its point. */
@@ -134,50 +190,45 @@ public final class PointReplay implements Closeable {
     }
   }
 
-  private void replay(int shard, Visitor visitor) throws IOException {
+  private void replay(
+      int shard, ShardReplay state, Deque<Entry> read, Driver driver, Visitor visitor)
+      throws IOException {
     String doing = "rebuilding shard %d of %d".formatted(shard + 1, spools.size());
     SnapshotExporter.Chunk chunk = nextChunk(shard);
-    int number = first.to().firstShard() + shard;
-    var spill = new ShardReplay.Spill(workspace.scratch, workspace.heapBytes);
-    try (ShardReplay state = ShardReplay.inHeap(number, spill)) {
-      state.addChunk(chunk.bytes());
-      for (int next = 1; next < chunk.count(); next++) {
-        workspace.progress.accept("%s: chunk %d of %d".formatted(doing, next + 1, chunk.count()));
-        state.addChunk(nextChunk(shard).bytes());
-      }
-      Deque<Entry> entries = new ArrayDeque<>();
-      for (SegmentHead.Point point : points) {
-        workspace.progress.accept(
-            "%s: point %d of %d"
-                .formatted(doing, point.count() - first.latest().count() + 1, points.size()));
-        long index = point.state().cursor().index(shard);
-        while (state.appliedIndex() < index
-            && refill(entries, spools.get(shard))
-            && entries.getFirst().first() <= state.appliedIndex() + 1) {
-          state.apply(entries.removeFirst());
-        }
-        if (state.appliedIndex() != index) {
-          String name = ObjectNames.segment(archive.keyspace(), point.segment());
-          throw new DamagedObjectException(
-              name,
-              archive.store().locate(name),
-              "is damaged: its point needs revision %d of shard %d, and the entries lead to %d"
-                  .formatted(index, shard, state.appliedIndex()));
-        }
-        visitor.reached(shard, point, state);
-      }
+    state.addChunk(chunk.bytes());
+    for (int next = 1; next < chunk.count(); next++) {
+      workspace.progress.accept("%s: chunk %d of %d".formatted(doing, next + 1, chunk.count()));
+      state.addChunk(nextChunk(shard).bytes());
     }
-    spools.get(shard).close();
+    SegmentHead.Point before = first.latest();
+    for (SegmentHead.Point point : points) {
+      workspace.progress.accept(
+          "%s: point %d of %d"
+              .formatted(doing, point.count() - first.latest().count() + 1, points.size()));
+      var entries = new PointEntries(shard, before, point, state, spools.get(shard), read);
+      if (!driver.drive(entries)) {
+        return;
+      }
+      while (entries.hasNext()) {
+        state.apply(entries.next());
+      }
+      requireAt(point, shard, state);
+      visitor.reached(shard, point, state);
+      before = point;
+    }
   }
 
-  /** Returns whether there is a further entry. */
-  private static boolean refill(Deque<Entry> entries, Spool spool) throws IOException {
-    if (entries.isEmpty() && !spool.isEmpty()) {
-      entries.addAll(
-          FeedCodec.readPage(new ArchiveObject.Block(spool.first()).content()).entries());
-      spool.removeFirst();
+  private void requireAt(SegmentHead.Point point, int shard, ShardReplay state)
+      throws DamagedObjectException {
+    long index = point.state().cursor().index(shard);
+    if (state.appliedIndex() != index) {
+      String name = ObjectNames.segment(archive.keyspace(), point.segment());
+      throw new DamagedObjectException(
+          name,
+          archive.store().locate(name),
+          "is damaged: its point needs revision %d of shard %d, and the entries lead to %d"
+              .formatted(index, shard, state.appliedIndex()));
     }
-    return !entries.isEmpty();
   }
 
   private SnapshotExporter.Chunk nextChunk(int shard) throws IOException {

@@ -9,10 +9,12 @@
  *   KEYSPACE/base/NUMBER-ID-PART[.last] the state at the point of that segment, in parts from 0
  *   KEYSPACE/copy/MILLIS-CLUSTER.backup an ordinary backup of a leaderless keyspace
  *   KEYSPACE/dropped/MILLIS             empty; the cluster lacked the keyspace at that time
+ *   default/setup/MILLIS                the cluster's settings, quotas and users from that time on
  *
  *   object  = "memdi-archive" | version 2 bytes | records of api.codec.CheckedRecords
  *   segment = 1 head, see SegmentHead | 2 entries … | 5 end
  *   part    = 3 its own name          | 4 chunk …   | 5 end
+ *   setup   = 6 the text of an admin.json.SetupJson | 5 end
  *   entries = shard | uncompressed length | a page of the log (zstd)
  *   chunk   = shard | uncompressed length | a chunk of a snapshot (zstd)
  * </pre>

@@ -23,7 +23,7 @@ public final class BackupReader {
 
   /** Receives the keys page by page, with their keyspace and shard. */
   public interface Visitor {
-    void visit(String keyspace, int shard, Part.Page page) throws IOException;
+    void visit(String keyspace, Part.Shard shard, Part.Page page) throws IOException;
   }
 
   /** A shard in a complete backup. */
@@ -117,9 +117,9 @@ public final class BackupReader {
           inShard = 0;
         }
         case Part.Page page -> {
-          int number = shard.orElseThrow(() -> damaged("it has keys outside of a shard")).number();
+          Part.Shard open = shard.orElseThrow(() -> damaged("it has keys outside of a shard"));
           inShard += page.keys();
-          visitor.visit(header.keyspaceOf(number), number, page);
+          visitor.visit(header.keyspaceOf(open.number()), open, page);
         }
         case Part.ShardEnd(long expected) -> {
           Part.Shard ended = shard.orElseThrow(() -> damaged("a shard ends without a start"));

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 
 /**
  * Writes a backup under a temporary name, and renames it when it is complete. An unfinished file is
@@ -29,13 +30,16 @@ public final class BackupWriter implements Closeable {
   private final Path file;
   private final Path partial;
   private final FileChannel channel;
+  private final Optional<ScratchCipher> cipher;
   private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER);
   private long number;
   private long keys;
   private long shardKeys;
   private int version; // the oldest format that has all that was written
 
-  private BackupWriter(Path file, Path partial, FileChannel channel, int version) {
+  private BackupWriter(
+      Path file, Path partial, FileChannel channel, int version, Optional<ScratchCipher> cipher) {
+    this.cipher = cipher;
     this.file = file;
     this.partial = partial;
     this.channel = channel;
@@ -60,6 +64,12 @@ public final class BackupWriter implements Closeable {
 
   /** Starts a backup that will appear as {@code file}. */
   public static BackupWriter create(Path file, Part.Header header) throws IOException {
+    return create(file, header, Optional.empty());
+  }
+
+  /** With a cipher, only that can read the file. */
+  public static BackupWriter create(Path file, Part.Header header, Optional<ScratchCipher> cipher)
+      throws IOException {
     Path whole = target(file);
     Path directory = whole.getParent();
     if (directory == null || whole.getFileName() == null || !Files.isDirectory(directory)) {
@@ -73,7 +83,8 @@ public final class BackupWriter implements Closeable {
             whole,
             partial,
             FileChannel.open(partial, StandardOpenOption.WRITE),
-            header.hasSettings() ? PartCodec.WITH_SETTINGS : PartCodec.VERSION);
+            PartCodec.versionOf(header),
+            cipher);
     writer.put(ByteBuffer.wrap(PartCodec.MAGIC));
     writer.put(version(writer.version));
     writer.write(header);
@@ -90,6 +101,9 @@ public final class BackupWriter implements Closeable {
   }
 
   public void page(Part.Page page) throws IOException {
+    if (page.entries().isEmpty()) {
+      return;
+    }
     write(page);
     shardKeys += page.keys();
     for (Result.Entry entry : page.entries()) {
@@ -135,7 +149,8 @@ public final class BackupWriter implements Closeable {
   public void finish() throws IOException {
     write(new Part.End(keys));
     flush();
-    channel.write(version(version), PartCodec.MAGIC.length);
+    channel.position(PartCodec.MAGIC.length);
+    writeWhole(version(version));
     channel.force(true);
     channel.close();
     target(file); // check again: this may have changed during a long backup
@@ -175,8 +190,9 @@ public final class BackupWriter implements Closeable {
     buffer.clear();
   }
 
-  private void writeWhole(ByteBuffer bytes) throws IOException {
+  private void writeWhole(ByteBuffer plain) throws IOException {
     try {
+      ByteBuffer bytes = cipher.isEmpty() ? plain : cipher.get().encrypt(plain, channel.position());
       while (bytes.hasRemaining()) {
         channel.write(bytes);
       }

@@ -1,6 +1,7 @@
 package dev.memdi.recovery.backup;
 
 import dev.memdi.api.Database;
+import dev.memdi.api.Key;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.api.codec.CopyStream;
@@ -8,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** The contents of one record in a backup. */
 public sealed interface Part {
@@ -17,8 +19,13 @@ public sealed interface Part {
    * @param keyspaces the keyspaces in the backup, in the order of their shards
    * @param madeAtMillis when the backup was started, by the clock of the copied node, in
    *     milliseconds since 1970
+   * @param setup the cluster's settings, quotas and users, as a {@code SetupJson}; or empty
    */
-  record Header(List<Keyspace> keyspaces, long madeAtMillis) implements Part {
+  record Header(List<Keyspace> keyspaces, long madeAtMillis, String setup) implements Part {
+    public Header(List<Keyspace> keyspaces, long madeAtMillis) {
+      this(keyspaces, madeAtMillis, "");
+    }
+
     public Header {
       keyspaces = List.copyOf(keyspaces);
     }
@@ -27,9 +34,10 @@ public sealed interface Part {
       return keyspaces.stream().map(Keyspace::name).toList();
     }
 
-    /** Whether the settings of any keyspace are known. */
+    /** Whether the settings of the cluster or of any keyspace are known. */
     boolean hasSettings() {
-      return keyspaces.stream().anyMatch(keyspace -> !keyspace.settings().isEmpty());
+      return !setup.isEmpty()
+          || keyspaces.stream().anyMatch(keyspace -> !keyspace.settings().isEmpty());
     }
 
     /** The total number of shards. */
@@ -88,6 +96,11 @@ public sealed interface Part {
     /** Whether a leaderless keyspace can't hold it. That has only database 0, and no scripts. */
     public boolean needsLeaders() {
       return needsCommands() || entries.stream().anyMatch(entry -> Database.of(entry.key()) != 0);
+    }
+
+    /** The page without the other keys. It may be empty. */
+    public Page only(Predicate<Key> kept) {
+      return new Page(entries.stream().filter(it -> kept.test(it.key())).toList(), collections);
     }
 
     /** The number of keys that begin in this page. */

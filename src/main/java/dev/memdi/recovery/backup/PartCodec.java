@@ -40,8 +40,11 @@ final class PartCodec {
   /** The format of a backup that has an index with options that memdi 0.4 can't parse. */
   static final int WITH_INDEX_OPTIONS = 7;
 
+  /** The format of a backup that has the settings, quotas or users of its cluster. */
+  static final int WITH_SETUP = 8;
+
   /** The newest format that can be read. */
-  static final int NEWEST = WITH_INDEX_OPTIONS;
+  static final int NEWEST = WITH_SETUP;
 
   /** The oldest format that can be read. Its backups have a single keyspace. */
   static final int OLDEST = 1;
@@ -54,6 +57,7 @@ final class PartCodec {
   private static final int HEADER = 6;
   private static final int COLLECTIONS = 7;
   private static final int HEADER_WITH_SETTINGS = 8;
+  private static final int HEADER_WITH_SETUP = 9;
 
   private static final int PLAIN = 0;
   private static final int ZSTD = 1;
@@ -61,6 +65,10 @@ final class PartCodec {
   private static final int LEVEL = 3;
 
   private PartCodec() {}
+
+  static int versionOf(Part.Header header) {
+    return !header.setup().isEmpty() ? WITH_SETUP : header.hasSettings() ? WITH_SETTINGS : VERSION;
+  }
 
   /** The oldest format that holds these elements. */
   static int versionOf(CollectionPart part) {
@@ -101,6 +109,10 @@ final class PartCodec {
               }
             }
             out.putSigned(header.madeAtMillis());
+            if (!header.setup().isEmpty()) {
+              out.putText(header.setup());
+              yield HEADER_WITH_SETUP;
+            }
             yield header.hasSettings() ? HEADER_WITH_SETTINGS : HEADER;
           }
           case Part.Shard(int shard, long revision, long madeAtMillis) -> {
@@ -137,6 +149,8 @@ final class PartCodec {
           case HEADER_OF_ONE -> new Part.Header(List.of(keyspace(in, false)), in.takeSigned());
           case HEADER -> new Part.Header(keyspaces(in, false), in.takeSigned());
           case HEADER_WITH_SETTINGS -> new Part.Header(keyspaces(in, true), in.takeSigned());
+          case HEADER_WITH_SETUP ->
+              new Part.Header(keyspaces(in, true), in.takeSigned(), in.takeText());
           case SHARD ->
               new Part.Shard(
                   number(in), in.takeUpTo(Long.MAX_VALUE, "a revision"), in.takeSigned());

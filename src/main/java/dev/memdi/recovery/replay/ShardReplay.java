@@ -17,6 +17,8 @@ import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.SnapshotAssembler;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StoreRules;
+import dev.memdi.store.history.HistoryRecord;
+import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.ParticipantState;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.Table;
@@ -30,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,13 +90,22 @@ public final class ShardReplay implements AutoCloseable {
         public void expired(long untilMillis) {
           limitHeap();
         }
+
+        @Override
+        public void committed(CommitMessage.Commit commit) {
+          lastCommits.add(commit);
+        }
       };
+
+  private final List<CommitMessage.Commit> lastCommits = new ArrayList<>(); // of the last entry
 
   private final int shard;
   private final Spill spill;
   private final List<Bytes> chunks = new ArrayList<>(); // of a snapshot that is read into the heap
   private long chunkBytes;
+  private boolean keepsHistory;
   private Optional<ReplicaStores> stores;
+  private Table table;
   private StateMachine state;
   private SnapshotAssembler assembler;
   private @Nullable ScratchDirectory scratch;
@@ -103,13 +115,13 @@ public final class ShardReplay implements AutoCloseable {
     this.shard = shard;
     this.spill = spill;
     this.stores = stores;
-    this.state = emptyState(shard, stores);
+    this.table = emptyTable(stores);
+    this.state = new StateMachine(shard, /* historyBytes= */ 0, StoreRules.SOUND, table);
     this.assembler = new SnapshotAssembler(shard, stores);
   }
 
-  private static StateMachine emptyState(int shard, Optional<ReplicaStores> stores) {
-    Table table = stores.<Table>map(LayeredTable::new).orElseGet(MemoryTable::new);
-    return new StateMachine(shard, /* historyBytes= */ 0, StoreRules.SOUND, table);
+  private static Table emptyTable(Optional<ReplicaStores> stores) {
+    return stores.<Table>map(LayeredTable::new).orElseGet(MemoryTable::new);
   }
 
   /**
@@ -168,7 +180,20 @@ public final class ShardReplay implements AutoCloseable {
     execute(entry);
   }
 
+  /** Applies an entry, and passes on its changes of keys. Returns the batches that it commits. */
+  public List<CommitMessage.Commit> apply(Entry entry, Consumer<HistoryRecord> changes) {
+    keepsHistory = true;
+    state.limitHistory(Long.MAX_VALUE);
+    lastCommits.clear();
+    apply(entry);
+    state.visitChanges(entry.first(), changes);
+    state.limitHistory(0);
+    keepsHistory = false;
+    return List.copyOf(lastCommits);
+  }
+
   private void execute(Entry entry) {
+    lastCommits.clear();
     state.apply(
         entry.first(),
         entry.stamp(),
@@ -199,7 +224,8 @@ public final class ShardReplay implements AutoCloseable {
         Optional.of(
             new ReplicaStores(
                 "rocksdb", engine, "replay", new AtomicLong()::incrementAndGet, FlushRules.SOUND));
-    state = emptyState(shard, stores);
+    table = emptyTable(stores);
+    state = new StateMachine(shard, keepsHistory ? Long.MAX_VALUE : 0, StoreRules.SOUND, table);
     assembler = new SnapshotAssembler(shard, stores);
     List<Bytes> pending = List.copyOf(chunks);
     chunks.clear();
@@ -224,6 +250,15 @@ public final class ShardReplay implements AutoCloseable {
     burst.add(index, write);
     apply(new Entry(0, index, stampMillis(), new Payload.Commands(List.of(burst.build(index)))));
     return state.lockProgress() != (state.equals(before) ? progress : 0); // a move counts from 0
+  }
+
+  /** The rows, for reads. A move to a scratch store replaces the table. */
+  public Table table() {
+    return table;
+  }
+
+  public boolean isFrozen() {
+    return state.freeze().frozen();
   }
 
   /** The shard's part in two-phase commit. */

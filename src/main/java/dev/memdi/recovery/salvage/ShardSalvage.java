@@ -7,6 +7,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.resharding.ShardLifecycle;
 import dev.memdi.command.Popped;
 import dev.memdi.raft.core.log.Entry;
+import dev.memdi.recovery.replay.KnownCommits;
 import dev.memdi.recovery.replay.ShardReplay;
 import dev.memdi.recovery.salvage.Survivors.StoredKeyspace;
 import java.io.IOException;

@@ -2,19 +2,25 @@ package dev.memdi.recovery.salvage;
 
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
+import dev.memdi.api.Quota;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.KeyspaceShards;
 import dev.memdi.catalog.entry.ReshardingEntries;
 import dev.memdi.catalog.entry.SettingEntries;
+import dev.memdi.catalog.entry.UserEntries;
+import dev.memdi.durable.DataDirectory;
 import dev.memdi.durable.ReadOnlyLogs;
 import dev.memdi.recovery.replay.ShardReplay;
 import dev.memdi.table.layered.ReplicaStores;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * What is left of a cluster.
@@ -94,7 +100,34 @@ public record Survivors(
   /** The value that an operator has given to a setting of a keyspace, such as {@code eviction}. */
   public Optional<String> setting(StoredKeyspace keyspace, String name) {
     String key = "memdi.keyspaces.%s.%s".formatted(keyspace.keyspace().name(), name);
-    return Optional.ofNullable(SettingEntries.values(catalog).get(key));
+    return Optional.ofNullable(settings().get(key));
+  }
+
+  /** The cluster's settings, as operators have changed them. */
+  public SortedMap<String, String> settings() {
+    return SettingEntries.values(catalog);
+  }
+
+  public Quota quota(StoredKeyspace stored) {
+    Keyspace keyspace = stored.keyspace();
+    return catalog
+        .keyspaces()
+        .named(keyspace.name())
+        .map(created -> created.keyspace().quota())
+        .orElseGet(() -> catalog.quotas().getOrDefault(keyspace.name(), keyspace.quota()));
+  }
+
+  /** The rules of the cluster's users, by name. */
+  public SortedMap<String, List<String>> users() {
+    SortedMap<String, List<String>> users = new TreeMap<>();
+    UserEntries.all(catalog).forEach((name, user) -> users.put(name, user.rules()));
+    return users;
+  }
+
+  /** Whether a node had a user file. */
+  public boolean hadUserFile() {
+    return nodes.stream()
+        .anyMatch(node -> Files.exists(Path.of(node.place, DataDirectory.HAD_USERS)));
   }
 
   /** Whether a keyspace grew by itself. Of a configured one, only its first shards show that. */

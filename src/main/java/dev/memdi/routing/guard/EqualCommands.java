@@ -98,7 +98,7 @@ final class EqualCommands {
       case ElementEdit.Increase _ -> "hincrby";
       case ElementEdit.IncreaseDecimal _ -> "hincrbyfloat";
       case ElementEdit.Retime _ -> "expire";
-      case ElementEdit.Restore _ -> "restore";
+      case ElementEdit.Restore _, ElementEdit.Patch _ -> "restore";
     };
   }
 }

@@ -147,6 +147,10 @@ public final class SizeCheck {
               : null;
       case ElementEdit.Increase increase -> name(type, increase.name(), limits);
       case ElementEdit.IncreaseDecimal increase -> name(type, increase.name(), limits);
+      case ElementEdit.Patch patch ->
+          patch.part() == 0 && STORE_ARGUMENTS.contains(type)
+              ? elements(type, patch.elements(), limits)
+              : null;
       case ElementEdit.Remove _, ElementEdit.Take _, ElementEdit.Retime _ -> null;
     };
   }

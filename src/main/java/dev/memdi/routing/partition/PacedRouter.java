@@ -78,7 +78,7 @@ public final class PacedRouter extends PinnedRouter {
     boolean isContended =
         isReplicated
             && submission.operation() instanceof Operation.Write
-            && submission.purpose() != Submission.Purpose.RESTORE;
+            && !submission.purpose().restores();
     return isContended ? (long) COPIES_IN_A_CLUSTER * OperationSize.of(submission.operation()) : 0;
   }
 

@@ -24,7 +24,6 @@ import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Siblings;
 import dev.memdi.api.Status;
-import dev.memdi.api.codec.Freeze;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -175,14 +174,7 @@ class RecordJsonTest {
     assertThat(
             written(
                 KeyspacesJson.Entry.of(
-                    orders,
-                    Optional.empty(),
-                    Optional.empty(),
-                    "memory",
-                    "",
-                    "",
-                    Freeze.State.OPEN,
-                    false)))
+                    orders, Optional.empty(), Optional.empty(), "memory", "", "", "", false)))
         .isEqualTo(
             """
             {"keyspace":"orders","firstShard":8,"shards":4,"durability":"sync",\
@@ -192,14 +184,7 @@ class RecordJsonTest {
     assertThat(
             written(
                 KeyspacesJson.Entry.of(
-                    carts.view(),
-                    Optional.of(carts),
-                    size,
-                    "memory",
-                    "",
-                    "",
-                    Freeze.State.OPEN,
-                    false)))
+                    carts.view(), Optional.of(carts), size, "memory", "", "", "", false)))
         .startsWith("{\"keyspace\":\"carts\",\"firstShard\":")
         .endsWith(
             "\"read\":\"quorum\",\"mode\":\"leaderless\",\"copies\":2,\"merge\":\"last\",\"keys\":1,\"bytes\":2}");

@@ -10,6 +10,7 @@ import dev.memdi.recovery.backup.BackupReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,18 +18,26 @@ import org.junit.jupiter.api.io.TempDir;
 /** A cluster that can't lock its shards, as with a full disk, still gives a backup. */
 @Tag("long")
 class BackupFallbackTest extends HttpEdgeFixture {
-  private Ended backUp(Path file) {
+  private Ended backUp(Path file, String... options) {
     router.set("c", "of shard 0");
     router.set("e", "of shard 2");
-    return Ended.run(new BackupCommand(Duration.ZERO), "--at", origin(), file.toString());
+    var arguments = Stream.concat(Stream.of("--at", origin(), file.toString()), Stream.of(options));
+    return Ended.run(new BackupCommand(Duration.ZERO), arguments.toArray(String[]::new));
   }
 
   @Test
-  void shardsThatCannotCommitAreCopiedInTurn(@TempDir Path directory) throws IOException {
+  void shardsThatCannotCommitAreCopiedInTurnOnlyOnRequest(@TempDir Path directory)
+      throws IOException {
     router.refusePause(new Refusal.Unavailable("shard 1 of the keyspace does not answer"));
     Path file = directory.resolve("backup");
 
-    Ended ended = backUp(file);
+    Ended refused = backUp(file);
+
+    assertThat(refused.code()).isOne();
+    assertThat(refused.err()).contains("no backup was made", "does not answer", "--accept-loss");
+    assertThat(directory).isEmptyDirectory();
+
+    Ended ended = backUp(file, "--accept-loss");
 
     assertThat(ended.code()).as(ended.err()).isZero();
     assertThat(ended.err())

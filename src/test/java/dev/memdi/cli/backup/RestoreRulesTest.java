@@ -265,7 +265,8 @@ class RestoreRulesTest {
     BackupReader.Summary summary =
         BackupReader.read(
             file,
-            (_, shard, page) -> pages.computeIfAbsent(shard, _ -> new ArrayList<>()).add(page));
+            (_, shard, page) ->
+                pages.computeIfAbsent(shard.number(), _ -> new ArrayList<>()).add(page));
     Path earlier = directory.resolve("earlier");
     var header =
         new Part.Header(summary.header().keyspaces(), summary.header().madeAtMillis() - millis);

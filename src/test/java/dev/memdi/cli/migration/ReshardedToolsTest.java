@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -69,13 +68,14 @@ class ReshardedToolsTest {
     var backup =
         BackupDownload.run(
             node(),
-            _ -> {
-              reshard(after);
-              return true;
-            },
+            BackupDownload.Options.of(
+                _ -> {
+                  reshard(after);
+                  return true;
+                },
+                (_, _) -> true),
             file,
-            progress,
-            Duration.ZERO);
+            progress);
 
     assertThat(printed.toString()).containsOnlyOnce("starting the backup again");
     assertThat(backup.keyspaces().getFirst().shards()).isEqualTo(after);
@@ -122,7 +122,12 @@ class ReshardedToolsTest {
     String name = "grows-" + grows;
     Path file = directory.resolve("backup");
     node().send("PUT", "/cluster/keyspaces/" + name + "?shards=2&grow=" + grows);
-    var _ = BackupDownload.run(node(), it -> it.name().equals(name), file, progress, Duration.ZERO);
+    var _ =
+        BackupDownload.run(
+            node(),
+            BackupDownload.Options.of(it -> it.name().equals(name), (_, _) -> true),
+            file,
+            progress);
     node().send("DELETE", "/cluster/keyspaces/" + name);
 
     run(new RestoreCommand(), "--create-keyspaces", file);

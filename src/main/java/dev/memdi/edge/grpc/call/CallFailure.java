@@ -79,7 +79,7 @@ public final class CallFailure extends RuntimeException {
           switch (refusal.kind()) {
             case DENIED -> Code.PERMISSION_DENIED;
             case NO_KEYSPACE -> Code.NOT_FOUND;
-            case WRONG_TYPE, NEEDS_LEADER, SIBLINGS, NEEDS_CONTEXT, FROZEN ->
+            case WRONG_TYPE, NEEDS_LEADER, SIBLINGS, NEEDS_CONTEXT, FROZEN, STANDBY ->
                 Code.FAILED_PRECONDITION;
             default -> Code.INVALID_ARGUMENT;
           };

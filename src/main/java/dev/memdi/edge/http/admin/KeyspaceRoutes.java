@@ -148,7 +148,7 @@ public final class KeyspaceRoutes {
               engine,
               listedEviction(context.backend().settings(), keyspace),
               listedRedeliver(context.backend().settings(), keyspace),
-              states.getOrDefault(keyspace.name(), Freeze.State.OPEN),
+              stateOf(context, states.getOrDefault(keyspace.name(), Freeze.State.OPEN)),
               reshardings.stream()
                   .anyMatch(it -> it.auto() && it.keyspace().equals(keyspace.name()))));
     }
@@ -157,6 +157,11 @@ public final class KeyspaceRoutes {
         unused.entrySet().stream()
             .map(entry -> new KeyspacesJson.Unused(entry.getKey(), entry.getValue()))
             .toList());
+  }
+
+  private static String stateOf(RequestContext context, Freeze.State state) {
+    String open = context.backend().settings().isStandby() ? "standby" : "";
+    return state == Freeze.State.OPEN ? open : RequestContext.word(state).replace('_', '-');
   }
 
   /** Each of the two steps may be retried, so a client that retries the request completes it. */

@@ -50,6 +50,7 @@ public final class BackupRoutes {
             BackupRoutes::copyAll),
         RestoreRoutes.STRINGS,
         RestoreRoutes.COLLECTIONS,
+        RestoreRoutes.PRESENT,
         RAISE);
   }
 

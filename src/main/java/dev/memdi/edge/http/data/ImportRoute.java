@@ -22,7 +22,6 @@ import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
-import dev.memdi.routing.Submission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -33,8 +32,9 @@ import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * {@code POST /import}: executes the writes of {@code memdi import} at the same time. The body is a
- * series of encoded {@link Operation.Steps}, and the response has the {@link Outcome} of each.
+ * {@code POST /import}: executes the writes of an import, a merge or a standby at the same time.
+ * The body is a series of encoded {@link Operation.Steps}, and the response has the {@link Outcome}
+ * of each.
  */
 public final class ImportRoute {
   private ImportRoute() {}
@@ -103,7 +103,7 @@ public final class ImportRoute {
   private static Step rebuilt(Step step, long now, int level) {
     long seed = ThreadLocalRandom.current().nextLong();
     return switch (step) {
-      case Step.Make _, Step.Look _ -> step;
+      case Step.Make _, Step.Look _, Step.Alter _ -> step;
       case Step.Call(CommandCall call, _) ->
           CommandSteps.step(call.words(), call.database(), now, seed, level);
       case Step.Script script when IndexCommand.of(script.words()).isPresent() ->
@@ -119,11 +119,7 @@ public final class ImportRoute {
     List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
     for (Operation write : writes) {
       outcomes.add(new CompletableFuture<>());
-      sending
-          .router()
-          .submit(
-              new Submission(sending.request(write), outcomes.getLast()::complete)
-                  .with(Submission.Purpose.RESTORE));
+      sending.restore(write, outcomes.getLast()::complete);
     }
     return CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
         .thenApply(_ -> {

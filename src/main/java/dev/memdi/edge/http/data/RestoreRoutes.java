@@ -32,6 +32,7 @@ import dev.memdi.routing.guard.SizeCheck;
 import dev.memdi.search.StoredIndex;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,14 +45,16 @@ import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /**
- * Routes that write a page of a backup, in the format of {@link CopyStream}. Keys are in the body,
- * so they may be empty. A TTL of zero deletes its key.
+ * Routes that write or look up a page of a backup, in the format of {@link CopyStream}. Keys are in
+ * the body, so they may be empty. A TTL of zero deletes its key.
  */
 final class RestoreRoutes {
   static final Route STRINGS =
       Route.write(HttpMethods.POST, "/strings", RestoreRoutes::strings, "read");
   static final Route COLLECTIONS =
       Route.write(HttpMethods.POST, "/collections", RestoreRoutes::collections);
+
+  static final Route PRESENT = Route.read(HttpMethods.POST, "/present", RestoreRoutes::present);
 
   /** These keys are not restored: each shard copies a function again at its first call. */
   private static final Bytes COPIED_FUNCTIONS =
@@ -61,6 +64,28 @@ final class RestoreRoutes {
   private static final int MAX_STRINGS = 4096;
 
   private RestoreRoutes() {}
+
+  /** Answers with a byte for each entry: 1 if its key exists, and else 0. */
+  private static CompletionStage<HttpResponse> present(RequestContext context) {
+    Sending sending = context.sending();
+    return withPage(
+        context,
+        MAX_STRINGS,
+        (page, _) -> {
+          byte[] present = new byte[page.size()];
+          var reads = new CompletableFuture<?>[page.size()];
+          Arrays.setAll(
+              reads,
+              i ->
+                  sending
+                      .submit(new Operation.Contains(page.get(i).key()))
+                      .thenAccept(
+                          it -> present[i] = (byte) (it.result() instanceof Result.Found ? 1 : 0))
+                      .toCompletableFuture());
+          return CompletableFuture.allOf(reads)
+              .thenApply(_ -> Responses.bytes(Bytes.wrap(present)));
+        });
+  }
 
   /** Replaces each key with a string. */
   private static CompletionStage<HttpResponse> strings(RequestContext context) {
@@ -90,7 +115,7 @@ final class RestoreRoutes {
           return planned
               .thenCompose(_ -> write(context, sending, steps, Conditions.of(context)))
               .thenCompose(_ -> restoreIndexes(context, sending, indexes))
-              .thenApply(_ -> Optional.empty());
+              .thenApply(_ -> Responses.empty(204));
         });
   }
 
@@ -128,7 +153,7 @@ final class RestoreRoutes {
             Optional.ofNullable(failure.getCause()).orElse(failure) instanceof Rejection rejection
                     && rejection.problem().type() == ProblemType.WRONG_TYPE
                 ? sending // a collection has no context
-                    .submit(deletion(sending, key))
+                    .restore(deletion(sending, key))
                     .thenCompose(_ -> contextOf(sending, key))
                 : CompletableFuture.failedFuture(failure));
   }
@@ -178,10 +203,14 @@ final class RestoreRoutes {
             // Its refusal names the new revision, for which a read would need another permission.
             steps.add(new Step.Make(new Operation.Delete(keys.getFirst(), Conditions.NEVER)));
           }
-          CompletionStage<Optional<Revision>> written = write(context, sending, steps, conditions);
+          CompletionStage<HttpResponse> written =
+              write(context, sending, steps, conditions)
+                  .thenApply(revision ->
+                      Responses.empty(204)
+                          .addHeaders(revision.map(Conditions::tag).stream().toList()));
           return keys.contains(ScriptCommand.LIBRARIES)
               ? written.thenCompose(
-                  revision -> deleteCopiesOfFunctions(sending).thenApply(_ -> revision))
+                  response -> deleteCopiesOfFunctions(sending).thenApply(_ -> response))
               : written;
         });
   }
@@ -205,7 +234,7 @@ final class RestoreRoutes {
     return CompletableFuture.allOf(
         Database.hiddenInEachShard(ScriptCommand.COPIED_FUNCTIONS, sending.router().shards())
             .stream()
-            .map(key -> sending.submit(Operation.Delete.of(key)).toCompletableFuture())
+            .map(key -> sending.restore(Operation.Delete.of(key)).toCompletableFuture())
             .toArray(CompletableFuture[]::new));
   }
 
@@ -213,7 +242,7 @@ final class RestoreRoutes {
   private static CompletionStage<HttpResponse> withPage(
       RequestContext context,
       int maxEntries,
-      BiFunction<List<Result.Entry>, DecodeBudget, CompletionStage<Optional<Revision>>> write) {
+      BiFunction<List<Result.Entry>, DecodeBudget, CompletionStage<HttpResponse>> answer) {
     return context
         .body()
         .read("the body", context.limits().message())
@@ -228,11 +257,7 @@ final class RestoreRoutes {
                 DecodeBudget budget = context.body().decodeBudget();
                 List<Result.Entry> page =
                     body.isEmpty() ? List.of() : CopyStream.readPage(new ByteReader(body, budget));
-                return write
-                    .apply(page, budget)
-                    .thenApply(revision ->
-                        Responses.empty(204)
-                            .addHeaders(revision.map(Conditions::tag).stream().toList()));
+                return answer.apply(page, budget);
               } catch (MalformedBytesException e) {
                 throw Rejection.invalid("the body is not a page of a backup: " + e.getMessage());
               }

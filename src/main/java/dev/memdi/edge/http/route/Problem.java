@@ -77,6 +77,7 @@ public record Problem(
             case SIBLINGS -> of(ProblemType.SIBLINGS, r.message());
             case NEEDS_CONTEXT -> of(ProblemType.CONTEXT_MISSING, r.message());
             case FROZEN -> of(ProblemType.FROZEN, r.message());
+            case STANDBY -> of(ProblemType.STANDBY, r.message());
             case DENIED -> of(ProblemType.DENIED, r.message());
             default -> of(ProblemType.INVALID, r.message());
           };
@@ -153,6 +154,7 @@ public record Problem(
           ACK_UNAVAILABLE,
           NEEDS_LEADER,
           FROZEN,
+          STANDBY,
           BUSY,
           NOT_READY,
           UNAVAILABLE,

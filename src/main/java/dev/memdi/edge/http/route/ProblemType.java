@@ -26,6 +26,7 @@ public enum ProblemType {
   ACK_UNAVAILABLE(422, "The ack is not available"),
   NEEDS_LEADER(422, "The keyspace has no leaders"),
   FROZEN(423, "The keyspace is frozen"),
+  STANDBY(423, "The cluster is a standby"),
   BUSY(429, "Too many requests are waiting"),
   INTERNAL(500, "Internal error"),
   NOT_READY(503, "The node is not ready"),

@@ -1,6 +1,8 @@
 package dev.memdi.edge.http.route;
 
 import dev.memdi.access.AuditLog;
+import dev.memdi.access.Need;
+import dev.memdi.access.User;
 import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.admin.GuardedAdministration.DeniedException;
 import dev.memdi.api.Ack;
@@ -233,6 +235,16 @@ public record RequestContext(
     return header.isPresent();
   }
 
+  /** Whether {@code memdi standby} has sent the request. That needs the role operator. */
+  public boolean isOfStandby() {
+    boolean claimsIt = header("Memdi-Standby").isPresent();
+    User user = node.caller().user();
+    if (claimsIt && !Need.OPERATE.isMetBy(user)) {
+      rejectIf(Optional.of(Need.OPERATE.deny(node.caller(), user, "standby", node.audit())));
+    }
+    return claimsIt;
+  }
+
   private Router keyspaceRouter() {
     Optional<String> keyspace = text("keyspace");
     if (keyspace.isEmpty()) {
@@ -359,9 +371,13 @@ public record RequestContext(
     /** Like {@link #submit}, for a write of a restore. */
     public CompletionStage<Outcome.Done> restore(Operation write) {
       CompletableFuture<Outcome.Done> done = new CompletableFuture<>();
-      router.submit(
-          new Submission(request(write), completing(done)).with(Submission.Purpose.RESTORE));
+      restore(write, completing(done));
       return done;
+    }
+
+    public void restore(Operation write, Consumer<Outcome> whenDone) {
+      var purpose = isOfStandby() ? Submission.Purpose.STANDBY : Submission.Purpose.RESTORE;
+      router.submit(new Submission(request(write), whenDone).with(purpose));
     }
 
     public Request request(Operation operation) {

@@ -23,6 +23,12 @@ public record RestorePoint(
     return new RestorePoint(cluster, release, otherMillis, cursor, shardTimes);
   }
 
+  /** The clocks of this point at an earlier time. */
+  public RestorePoint earlier(long otherMillis) {
+    var times = shardTimes.stream().map(time -> time - (millis - otherMillis)).toList();
+    return new RestorePoint(cluster, release, otherMillis, cursor, times);
+  }
+
   public void write(ByteWriter out) {
     out.putText(cluster);
     out.putText(release);

@@ -88,6 +88,7 @@ record RequestCheck(Limits limits) {
     List<Step> all = steps.steps();
     return steps.checks().isEmpty()
         && all.stream().noneMatch(step -> step instanceof Step.Alter(_, _, ElementEdit.Restore _))
+        && all.stream().noneMatch(step -> step instanceof Step.Alter(_, _, ElementEdit.Patch _))
         && switch (all.size()) {
           case 1 ->
               all.getFirst() instanceof Step.Alter

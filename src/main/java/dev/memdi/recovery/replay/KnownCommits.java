@@ -1,4 +1,4 @@
-package dev.memdi.recovery.salvage;
+package dev.memdi.recovery.replay;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
@@ -6,7 +6,6 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.api.resharding.ReshardingCodec;
 import dev.memdi.raft.core.log.Entry;
-import dev.memdi.recovery.replay.ShardReplay;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitDecision;
 import dev.memdi.store.transaction.CommitMessage;
@@ -26,14 +25,14 @@ import java.util.stream.Collectors;
  * The batches that the log of a keyspace's first shard shows as committed. Only that shard commits
  * batches that change others. So these tell what another shard has yet to apply, and what it lacks.
  */
-final class KnownCommits {
+public final class KnownCommits {
   private static final int MAX_NAMED = 20;
 
   private final Map<BatchId, CommitDecision> decisions = new LinkedHashMap<>();
   private Optional<BatchId> last = Optional.empty();
 
   /** Call it after the first shard's snapshot, and after each of its entries. */
-  void note(ParticipantState home) {
+  public void note(ParticipantState home) {
     home.decision()
         .ifPresent(decision -> {
           last = Optional.of(decision.id());
@@ -48,7 +47,7 @@ final class KnownCommits {
    *
    * @param shard counted within the keyspace
    */
-  void release(int shard, ShardReplay replay, Runnable progress) {
+  public void release(int shard, ShardReplay replay, Runnable progress) {
     replay
         .transactions()
         .lock()
@@ -63,7 +62,7 @@ final class KnownCommits {
   }
 
   /** Describes the committed batches that a shard lacks, after its {@link #release}. */
-  Optional<String> lackedBy(int shard, ParticipantState state) {
+  public Optional<String> lackedBy(int shard, ParticipantState state) {
     List<ShardEffects> lacked = new ArrayList<>();
     for (CommitDecision decision : decisions.values()) {
       Bytes effects = decision.effects().get(shard);
@@ -81,21 +80,17 @@ final class KnownCommits {
   }
 
   /** Describes the batches that a shard has applied, although the first shard lacks them. */
-  Optional<String> aheadIn(ParticipantState state, List<Entry> entries) {
+  public Optional<String> aheadIn(ParticipantState state, List<Entry> entries) {
     if (state.released().filter(done -> isUnknown(done.id())).isEmpty()) {
       return Optional.empty();
     }
     List<ShardEffects> applied = new ArrayList<>();
     for (Entry entry : entries) {
-      entry.forEachCommand(command -> {
-        if (command instanceof LoggedCommand.Client client
-            && client.write() instanceof Operation.Coordination(Bytes message)
-            && !ReshardingCodec.isMessage(message)
-            && TransactionCodec.readMessage(message) instanceof CommitMessage.Release release
-            && isUnknown(release.id())) {
+      for (CommitMessage message : messagesIn(entry)) {
+        if (message instanceof CommitMessage.Release release && isUnknown(release.id())) {
           release.effects().map(ShardEffects::read).ifPresent(applied::add);
         }
-      });
+      }
     }
     String keys = named(applied);
     return Optional.of(
@@ -103,7 +98,29 @@ final class KnownCommits {
             + (keys.isEmpty() ? "" : ". Here they changed " + keys));
   }
 
-  private boolean isUnknown(BatchId id) {
+  /** The last committed batch that has changed a shard. */
+  public Optional<BatchId> lastIn(int shard) {
+    return decisions.values().stream()
+        .filter(decision -> decision.effects().containsKey(shard))
+        .map(CommitDecision::id)
+        .reduce((_, later) -> later);
+  }
+
+  /** The messages of coordinators in an entry. */
+  public static List<CommitMessage> messagesIn(Entry entry) {
+    List<CommitMessage> messages = new ArrayList<>();
+    entry.forEachCommand(command -> {
+      if (command instanceof LoggedCommand.Client client
+          && client.write() instanceof Operation.Coordination(Bytes message)
+          && !ReshardingCodec.isMessage(message)) {
+        messages.add(TransactionCodec.readMessage(message));
+      }
+    });
+    return messages;
+  }
+
+  /** Whether a batch of the first shard comes after all that it shows as committed. */
+  public boolean isUnknown(BatchId id) {
     return id.home() == 0 && last.map(id::isAfter).orElse(true);
   }
 
