@@ -30,6 +30,7 @@ import dev.memdi.cli.server.G1Heap;
 import dev.memdi.cli.server.LogCommand;
 import dev.memdi.cli.server.NodeCommand;
 import dev.memdi.cli.server.RegistryCommand;
+import dev.memdi.cli.standby.StandbyCommand;
 import dev.memdi.cli.terminal.HelpGroups;
 import dev.memdi.cli.terminal.UndecodedText;
 import dev.memdi.config.InvalidConfigException;
@@ -209,6 +210,7 @@ public final class Main implements Runnable {
             .addSubcommand(new BackupCommand())
             .addSubcommand(new ArchiveCommand())
             .addSubcommand(new RestoreCommand())
+            .addSubcommand(new StandbyCommand())
             .addSubcommand(new SalvageCommand(StoppedNodes.opener(NodeEngines::open)))
             .addSubcommand(new ImportCommand())
             .addSubcommand(new ExportCommand())
@@ -232,7 +234,9 @@ public final class Main implements Runnable {
         .add("Inspect", List.of("status", "top", "nodes", "shards", "moves", "operations", "log"))
         .add("Configure", List.of("settings", "set", "keyspace", "user", "certs"))
         .add("Manage nodes", List.of("stop", "drain", "remove", "primary", "lead", "move"))
-        .add("Back up and recover", List.of("backup", "archive", "restore", "salvage", "catalog"))
+        .add(
+            "Back up and recover",
+            List.of("backup", "archive", "restore", "standby", "salvage", "catalog"))
         .add("Move from and to Redis", List.of("import", "export"))
         .applyTo(memdi);
     keepWordsWhole(memdi);

@@ -179,6 +179,16 @@ record PackageImports(String name, List<String> mayImport) {
               "raft.core",
               "recovery.replay",
               "store"),
+          row(
+              "recovery.standby",
+              "api",
+              "command",
+              "rdb",
+              "recovery.archive.feed",
+              "recovery.replay",
+              "search",
+              "store",
+              "table"),
           row("recovery.backup", "api", "config", "durable.compression", "rdb", "search"),
           row("recovery.archive.store", "api", "config", "tls"),
           row(
@@ -188,6 +198,7 @@ record PackageImports(String name, List<String> mayImport) {
               "recovery.archive.feed",
               "recovery.archive.store",
               "recovery.backup",
+              "recovery.standby",
               "admin.json",
               "access", // the file of users, which nodes read and the command writes
               "command", // an import finds the keys of commands

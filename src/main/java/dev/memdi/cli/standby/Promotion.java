@@ -1,0 +1,197 @@
+package dev.memdi.cli.standby;
+
+import dev.memdi.admin.json.Endpoint;
+import dev.memdi.admin.json.KeyspacesJson;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.Revision;
+import dev.memdi.cli.archive.ArchiverLog;
+import dev.memdi.cli.backup.SetupChanges;
+import dev.memdi.cli.client.ClusterCommand;
+import dev.memdi.cli.client.Retry;
+import dev.memdi.cli.migration.ImportException;
+import dev.memdi.cli.migration.ImportWriter;
+import dev.memdi.cli.migration.RemoteKeyspace;
+import dev.memdi.recovery.archive.PointFollower;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Ends a standby's following, and lets clients write. It waits for the running command to write the
+ * last point, so its time does not grow with the data. If none runs, it writes that point itself.
+ */
+final class Promotion {
+  private static final long POLL_MILLIS = 100;
+
+  /** A marker that has not changed for this long has no running command. */
+  private static final long SILENCE_MILLIS = 3_000;
+
+  /** An archiver takes a point every ten seconds, by default. */
+  private static final long FREEZE_MILLIS = 20_000;
+
+  private static final int MAX_FAILURES = 3;
+
+  private final StandbyContext context;
+  private final boolean acceptsLoss;
+  private final long begun = System.currentTimeMillis();
+  private final SortedMap<String, ImportWriter> writers = new TreeMap<>(); // with the last markers
+
+  /** The keyspaces that this command has brought as far as the archive allows, with that time. */
+  private final Map<String, Long> finished = new HashMap<>();
+
+  Promotion(StandbyContext context, boolean acceptsLoss) {
+    this.context = context;
+    this.acceptsLoss = acceptsLoss;
+  }
+
+  void run() throws IOException, InterruptedException {
+    Optional<Boolean> isStandby = StandbyContext.isStandby(SetupChanges.read(context.node()));
+    if (!isStandby.orElseThrow(
+        () -> new IOException(context.node().reached() + " is no standby"))) {
+      throw context.promoted();
+    }
+    try (Standby standby = new Standby(context)) {
+      do {
+        awaitLastPoints(standby);
+      } while (!closeMarkers());
+    }
+    context.applySetup(true);
+    Retry retry = new Retry(Duration.ofMinutes(1));
+    for (var each : writers.entrySet()) {
+      Marker marker = Marker.of(each.getValue());
+      long floor = Math.max(marker.revision(), Revision.floorAt(marker.millis()).index());
+      String query =
+          ClusterCommand.query(Map.of("keyspace", each.getKey(), "above", Long.toString(floor)));
+      retry.run(() -> context.node().send(Endpoint.RAISE_REVISIONS.with(query)));
+      context
+          .log()
+          .print(
+              "%s: at the point of %s%s"
+                  .formatted(
+                      each.getKey(),
+                      ArchiverLog.time(marker.millis()),
+                      marker.frozen() ? ", with every write" : "; later writes are lost"));
+    }
+    context.setStandby(false);
+    context.node().writeAsStandby(false);
+    writers.values().forEach(ImportWriter::unmark);
+    context
+        .log()
+        .print(
+            context.node().reached()
+                + " is promoted, and takes writes. Give it an archive with a new target");
+  }
+
+  private void awaitLastPoints(Standby standby) throws IOException, InterruptedException {
+    List<String> seen = List.of();
+    long changedAt = System.currentTimeMillis();
+    for (int failures = 0; failures < MAX_FAILURES; Thread.sleep(POLL_MILLIS)) {
+      Set<String> behind = readMarkers();
+      List<String> markers = writers.values().stream().map(ImportWriter::marker).toList();
+      long now = System.currentTimeMillis();
+      changedAt = markers.equals(seen) ? changedAt : now;
+      seen = markers;
+      List<String> open = writers.keySet().stream().filter(name -> !isFinal(name)).toList();
+      if (behind.isEmpty() && open.isEmpty()) {
+        return;
+      } else if (!open.isEmpty()
+          && now > begun + FREEZE_MILLIS
+          && behind.stream().noneMatch(open::contains)) {
+        throw new IOException(
+            ("the archive does not show that keyspace %s is frozen, so it may lack writes. Run memdi keyspace"
+                    + " freeze at the source while its archiver runs. If the source is lost, add --accept-loss")
+                .formatted(String.join(", ", open)));
+      } else if (!behind.isEmpty() && now > changedAt + SILENCE_MILLIS) {
+        context.log().print("no running memdi standby writes the last point, so this command does");
+        if (standby.follow(behind::contains)) {
+          readMarkers();
+          behind.forEach(name -> finished.put(name, markerOf(name).millis()));
+        } else {
+          failures++;
+        }
+      }
+      context
+          .progress()
+          .update(
+              behind.isEmpty()
+                  ? "waiting for a point that shows the freeze of " + String.join(", ", open)
+                  : "waiting for the last point of " + String.join(", ", behind));
+    }
+    throw new IOException("the last point can't be written: see above");
+  }
+
+  private Marker markerOf(String keyspace) {
+    return Optional.ofNullable(writers.get(keyspace)).map(Marker::of).orElse(Marker.NONE);
+  }
+
+  private boolean isFinal(String keyspace) {
+    Marker marker = markerOf(keyspace);
+    return acceptsLoss || marker.frozen() || marker.state() == Marker.State.PROMOTED;
+  }
+
+  /** Returns the keyspaces that lack a point of the archive. */
+  private Set<String> readMarkers() throws IOException {
+    Map<String, KeyspacesJson.Entry> present = context.keyspaces();
+    Set<String> archived = new TreeSet<>(context.wanted().quotas().keySet());
+    archived.add(Keyspace.DEFAULT);
+    Set<String> behind = new TreeSet<>(archived);
+    behind.removeAll(finished.keySet());
+    writers.clear();
+    for (KeyspacesJson.Entry keyspace : present.values()) {
+      String name = keyspace.keyspace();
+      if (keyspace.isLeaderless()) {
+        behind.remove(name);
+        continue;
+      }
+      ImportWriter writer = Marker.writer(new RemoteKeyspace(context.node(), keyspace));
+      Marker marker = Marker.of(writer);
+      if (marker.cluster().equals(context.cluster())) {
+        writers.put(name, writer);
+        var _ = isAtLastPoint(name, marker) ? behind.remove(name) : behind.add(name);
+      } else if (name.equals(Keyspace.DEFAULT)) {
+        throw new IOException(
+            "%s has not followed this archive: run memdi standby first"
+                .formatted(context.node().reached()));
+      }
+    }
+    return behind;
+  }
+
+  /** A source that still takes writes has no last point. */
+  private boolean isAtLastPoint(String keyspace, Marker marker) throws IOException {
+    return switch (marker.state()) {
+      case PROMOTED -> true;
+      case CHANGING -> false;
+      case AT_POINT ->
+          (marker.millis() > begun && !marker.frozen())
+              || PointFollower.isLast(context.store(), keyspace, marker.segment(), marker.millis())
+              || finished.getOrDefault(keyspace, 0L) == marker.millis();
+    };
+  }
+
+  /** Returns false if the running command has changed a marker since it was read. */
+  private boolean closeMarkers() throws IOException {
+    for (var each : writers.entrySet()) {
+      Marker marker = Marker.of(each.getValue());
+      String before = each.getValue().marker();
+      try {
+        marker.in(Marker.State.PROMOTED).write(each.getValue());
+      } catch (ImportException e) {
+        if (Marker.writer(RemoteKeyspace.find(context.node(), each.getKey()))
+            .marker()
+            .equals(before)) {
+          throw e;
+        }
+        return false;
+      }
+    }
+    return true;
+  }
+}
