@@ -142,9 +142,10 @@ public final class BlockingCall {
     whenWaiting = listener;
   }
 
-  /** Sets a check that runs before each further attempt. For routers that pass the call on. */
+  /** Adds a check that runs before each further attempt. For routers that pass the call on. */
   public void guard(Supplier<Optional<Refusal>> check) {
-    guard = check;
+    var earlier = guard;
+    guard = () -> earlier.get().or(check);
   }
 
   /** Wraps the receiver of the outcome. For routers that pass the call on. */

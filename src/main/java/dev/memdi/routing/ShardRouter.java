@@ -198,6 +198,7 @@ public final class ShardRouter extends OneGenerationRouter {
   public void block(BlockingCall call) {
     Request request = call.request();
     boolean spans = needsCoordinator(request.operation());
+    call.guard(() -> limits.refuseWriter(keyspace, request.operation(), Submission.Purpose.CLIENT));
     if (keyspace.isLeaderless()
         || FeatureCheck.ofKeyspace(keyspace, request).isPresent()
         || limits.refuseWriter(keyspace, request.operation(), Submission.Purpose.CLIENT).isPresent()

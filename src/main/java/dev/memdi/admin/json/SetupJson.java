@@ -25,16 +25,21 @@ public record SetupJson(
     SortedMap<String, Limits> quotas,
     Optional<SortedMap<String, List<String>>> users) {
   /** The setup of a backup or a node that has none. */
-  public static final SetupJson UNKNOWN =
-      new SetupJson("", false, new TreeMap<>(), new TreeMap<>(), Optional.empty());
+  public static SetupJson unknown(boolean closed) {
+    return new SetupJson("", closed, new TreeMap<>(), new TreeMap<>(), Optional.empty());
+  }
 
   /** Reads a {@link #text}, or none. */
   public static SetupJson parse(String text) throws IOException {
-    return text.isEmpty() ? UNKNOWN : RecordJson.read(text, SetupJson.class);
+    return text.isEmpty() ? unknown(false) : RecordJson.read(text, SetupJson.class);
   }
 
   public String text() throws IOException {
     return RecordJson.text(this);
+  }
+
+  public boolean known() {
+    return !quotas.isEmpty();
   }
 
   /** Whether a new cluster has all of it. */

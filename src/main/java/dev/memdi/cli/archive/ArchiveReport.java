@@ -8,6 +8,7 @@ import dev.memdi.cli.terminal.TimeText;
 import dev.memdi.engine.EngineException;
 import dev.memdi.recovery.archive.ArchiveCheck;
 import dev.memdi.recovery.archive.ArchivedChanges;
+import dev.memdi.recovery.archive.ArchivedSetups;
 import dev.memdi.recovery.archive.KeyspaceArchive;
 import dev.memdi.recovery.archive.PointReplay;
 import dev.memdi.recovery.archive.SegmentHead;
@@ -70,6 +71,7 @@ final class ArchiveReport {
       }
       print(archive, sound);
     }
+    faults.addAll(new ArchivedSetups(store).faults());
     boolean isSound = conclude();
     if (isSound) {
       out.printf("%s: nothing is wrong; each point was rebuilt%n", store.locate(""));

@@ -40,7 +40,7 @@ final class Archiver {
   private final Map<String, KeyspaceWorker> workers = new ConcurrentHashMap<>();
   private volatile Set<String> present; // the keyspaces with leaders
   private final Set<String> undropped = new HashSet<>(); // keyspaces, by the archive
-  private SetupJson storedSetup = SetupJson.UNKNOWN; // in this run
+  private SetupJson storedSetup = SetupJson.unknown(false); // in this run
 
   /** Finds where each keyspace's archive ends. */
   Archiver(ArchiverContext context) throws IOException {
@@ -115,7 +115,7 @@ final class Archiver {
       context.requireCluster(setup.cluster());
       ArchivedSetups setups = new ArchivedSetups(context.store);
       setups.add(Math.max(context.now(), setups.lastMillis() + 1), setup.text());
-      if (setup.closed() && setup.users().isEmpty() && storedSetup.equals(SetupJson.UNKNOWN)) {
+      if (setup.closed() && setup.users().isEmpty() && !storedSetup.known()) {
         context.log.print("the archive gets no users, since only an admin may read them");
       }
       storedSetup = setup;

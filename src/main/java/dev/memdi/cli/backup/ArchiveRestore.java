@@ -85,7 +85,7 @@ public record ArchiveRestore(
     }
     chosen.sort(Comparator.comparing(it -> !it.keyspace.name().equals(Keyspace.DEFAULT)));
     long madeAt = chosen.stream().mapToLong(Chosen::millis).max().orElseThrow();
-    SetupJson setup = SetupJson.parse(new ArchivedSetups(store).at(until()));
+    SetupJson setup = setup();
     var header =
         new Part.Header(
             chosen.stream().map(Chosen::keyspace).toList(),
@@ -103,6 +103,16 @@ public record ArchiveRestore(
           "%s can't be replayed: %s. If a later release wrote it, use that one"
               .formatted(store.locate(""), e.getMessage()),
           e);
+    }
+  }
+
+  private SetupJson setup() throws IOException {
+    try {
+      return SetupJson.parse(new ArchivedSetups(store).at(until()));
+    } catch (DamagedObjectException e) {
+      progress.print(
+          "memdi: warning: %s. Users and settings are left out".formatted(e.getMessage()));
+      return SetupJson.unknown(true); // an earlier one may have a revoked password
     }
   }
 
@@ -274,7 +284,7 @@ public record ArchiveRestore(
   }
 
   /** Appends the shards of one backup to another. A reader does not visit the empty ones. */
-  private static final class Renumbering {
+  private final class Renumbering {
     private final List<BackupReader.ShardSummary> shards;
     private final BackupWriter writer;
     private final int firstShard;
@@ -291,7 +301,7 @@ public record ArchiveRestore(
           file,
           (_, shard, page) -> {
             advanceTo(shard.number());
-            writer.page(page);
+            writer.page(narrowing.apply(page));
           });
       advanceTo(shards.size());
     }

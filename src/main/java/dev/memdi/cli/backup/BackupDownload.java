@@ -66,7 +66,12 @@ public final class BackupDownload {
     /** A plain copy of only these keys. */
     public static Options of(Predicate<Part.Keyspace> keyspaces, BiPredicate<String, Key> keys) {
       return new Options(
-          keyspaces, keys, SetupJson.UNKNOWN, false, Optional.empty(), Duration.ofSeconds(1));
+          keyspaces,
+          keys,
+          SetupJson.unknown(false),
+          false,
+          Optional.empty(),
+          Duration.ofSeconds(1));
     }
   }
 

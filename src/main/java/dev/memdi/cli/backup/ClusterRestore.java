@@ -78,7 +78,7 @@ public final class ClusterRestore {
             Map.of(keyspace, keyspace),
             RestorePlan.Existing.OVERWRITTEN,
             true,
-            false,
+            true,
             Optional.empty());
     var _ = new ClusterRestore(node, backup, plan, progress).run();
   }

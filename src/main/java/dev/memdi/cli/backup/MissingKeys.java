@@ -119,19 +119,28 @@ final class MissingKeys {
   void finish() throws IOException {
     endCollection();
     sendAbove(0);
-    indexes.forEach((name, definition) -> {
-      Key key = StoredIndex.firstKey(name);
-      Step restore = IndexCommand.step(arguments(IndexCommand.RESTORE.word(), definition));
-      send(
-          List.of(),
-          List.of(new Step.Look(key)),
-          found -> {
-            if (resultOf(found) instanceof Result.Missing) {
-              send(List.of(), List.of(restore), outcome -> end(key, outcome));
-            }
-          });
-    });
+    indexes.values().forEach(definition -> addIndex(StoredIndex.decode(definition)));
     sendAbove(0);
+  }
+
+  /** An alias that is in use stays with its index. */
+  private void addIndex(StoredIndex index) {
+    Key key = StoredIndex.firstKey(index.name());
+    var create = arguments(IndexCommand.CREATE.word(), index.name(), index.arguments());
+    send(
+        List.of(),
+        List.of(IndexCommand.step(create)),
+        outcome -> {
+          if (resultOf(outcome) instanceof Result.Replied(ReplyValue.Failure(String line))
+              && line.contains(IndexCommand.INDEX_EXISTS)) {
+            return;
+          }
+          if (end(key, outcome)) {
+            index.aliases().stream()
+                .map(alias -> arguments(IndexCommand.ALIASADD.word(), alias, index.name()))
+                .forEach(add -> send(List.of(), List.of(IndexCommand.step(add)), _ -> {}));
+          }
+        });
   }
 
   /** The other hidden keys belong to one shard, which makes them again. */
@@ -338,10 +347,25 @@ final class MissingKeys {
     }
   }
 
+  /** A write that is too large for a request must not stop the others. */
+  private List<Outcome> outcomesOf(List<Operation.Steps> writes) throws IOException {
+    try {
+      return target.execute(writes);
+    } catch (NodeClient.RefusedException e) {
+      if (!e.is("too-large")) {
+        throw e;
+      } else if (writes.size() == 1) {
+        return List.of(new Outcome.Refused(new Refusal.Invalid(String.valueOf(e.getMessage()))));
+      }
+      List<Outcome> all = new ArrayList<>(outcomesOf(writes.subList(0, writes.size() / 2)));
+      all.addAll(outcomesOf(writes.subList(writes.size() / 2, writes.size())));
+      return all;
+    }
+  }
+
   /** Removes the writes that have their final outcome, and throws if any are left. */
   private boolean execute(List<Write> batch) throws IOException {
-    Iterator<Outcome> outcomes =
-        target.execute(batch.stream().map(Write::steps).toList()).iterator();
+    Iterator<Outcome> outcomes = outcomesOf(batch.stream().map(Write::steps).toList()).iterator();
     IOException failure = null;
     for (Iterator<Write> each = batch.iterator(); each.hasNext(); ) {
       Write write = each.next();

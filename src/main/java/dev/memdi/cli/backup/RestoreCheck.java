@@ -1,7 +1,6 @@
 package dev.memdi.cli.backup;
 
 import dev.memdi.admin.json.Endpoint;
-import dev.memdi.admin.json.KeyspacesJson;
 import dev.memdi.admin.json.PlacementJson;
 import dev.memdi.api.ByteSize;
 import dev.memdi.api.Bytes;
@@ -16,6 +15,7 @@ import dev.memdi.cli.client.Retry;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.recovery.backup.Part;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /** Finds out whether a cluster can take a backup. It changes nothing. */
@@ -185,7 +186,15 @@ final class RestoreCheck {
       return new Retry(Duration.ofMinutes(1))
           .get(() -> node.post("/present?timeout=15s&keyspace=" + keyspace, page));
     } catch (NodeClient.RefusedException e) {
-      if (!e.is("no-such-route")) {
+      if (e.isSizeRelated() && entries.size() > 1) {
+        int half = entries.size() / 2;
+        return ByteBuffer.allocate(entries.size())
+            .put(exist(keyspace, entries.subList(0, half)))
+            .put(exist(keyspace, entries.subList(half, entries.size())))
+            .array();
+      } else if (e.isSizeRelated()) {
+        return new byte[1]; // its write will report it
+      } else if (!e.is("no-such-route")) {
         throw e;
       }
       byte[] all = new byte[entries.size()]; // a node of 0.6.0 can't tell, so each key may exist
@@ -197,24 +206,17 @@ final class RestoreCheck {
   /** Throws if the keys exceed a quota or the free memory. A keyspace that evicts only warns. */
   void space(List<Part.Keyspace> created) throws IOException {
     Map<String, SortedMap<String, String>> settings = new TreeMap<>();
-    created.forEach(keyspace -> settings.put(keyspace.name(), keyspace.settings()));
+    for (Part.Keyspace keyspace : created) {
+      settings.put(keyspace.name(), keyspace.settings());
+      fit(keyspace.name(), keyspace.settings(), 0, 0, "Create it with a larger one");
+    }
     for (var entry : node.get(Endpoint.KEYSPACES.with("?timeout=15s")).keyspaces()) {
-      KeyTally tally = added.get(entry.keyspace());
-      if (tally != null) {
-        settings.put(entry.keyspace(), KeyspaceList.settings(entry));
-        long quota = entry.quota().flatMap(KeyspacesJson.Limits::bytes).orElse(Long.MAX_VALUE);
-        long keys = entry.quota().flatMap(KeyspacesJson.Limits::keys).orElse(Long.MAX_VALUE);
-        if (tally.bytes > quota - entry.bytes().orElse(0L) && tally.bytes > 0
-            || tally.keys - tally.expired > Math.max(0, keys - entry.keys().orElse(0L))) {
-          refuse(
-              KeyspaceList.evicts(KeyspaceList.settings(entry)),
-              "%s of %s do not fit into the quota of keyspace %s"
-                  .formatted(
-                      ProgressPrinter.keys(tally.keys),
-                      ByteSize.text(tally.bytes),
-                      entry.keyspace()),
-              "Raise it with memdi keyspace quota");
-        }
+      String name = entry.keyspace();
+      if (added.containsKey(name)) {
+        SortedMap<String, String> own = KeyspaceList.settings(entry);
+        settings.put(name, own);
+        long bytes = entry.bytes().orElse(0L);
+        fit(name, own, bytes, entry.keys().orElse(0L), "Raise it with memdi keyspace quota");
       }
     }
     settings.values().removeIf(it -> it.containsKey("engine") || it.containsKey("copies"));
@@ -229,6 +231,22 @@ final class RestoreCheck {
           "the keys need at least %s of memory, and %s has %s free"
               .formatted(ByteSize.text(heap), node.reached(), ByteSize.text(free)),
           "Restore fewer with --match, put new keyspaces on disk with --engine rocksdb, or give the nodes more heap");
+    }
+  }
+
+  private void fit(
+      String name, SortedMap<String, String> settings, long bytes, long keys, String advice)
+      throws UnfitException {
+    KeyTally tally = Objects.requireNonNull(added.get(name));
+    ToLongFunction<String> quota =
+        of -> settings.containsKey(of) ? Long.parseLong(settings.get(of)) : Long.MAX_VALUE;
+    if (tally.bytes > Math.max(0, quota.applyAsLong("bytes") - bytes)
+        || tally.keys - tally.expired > Math.max(0, quota.applyAsLong("keys") - keys)) {
+      refuse(
+          KeyspaceList.evicts(settings),
+          "%s of %s do not fit into the quota of keyspace %s"
+              .formatted(ProgressPrinter.keys(tally.keys), ByteSize.text(tally.bytes), name),
+          advice);
     }
   }
 

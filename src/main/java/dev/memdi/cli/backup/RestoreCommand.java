@@ -346,7 +346,9 @@ public final class RestoreCommand extends Subcommand {
     }
     long written = new ClusterRestore(node, backup, plan, progress).run();
     PrintWriter out = spec.commandLine().getOut();
-    out.printf("%s were written to %s%n", ProgressPrinter.keys(written), node.reached());
+    out.printf(
+        "%s %s written to %s%n",
+        ProgressPrinter.keys(written), written == 1 ? "was" : "were", node.reached());
     as.ifPresent(name ->
         out.printf(
             "They are in keyspace %s. A Redis client gets there with CLIENT KEYSPACE %s%n",

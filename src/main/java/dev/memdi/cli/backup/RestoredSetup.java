@@ -45,7 +45,8 @@ final class RestoredSetup implements AutoCloseable {
     this.mayBeOpen = mayBeOpen;
     this.progress = progress;
     this.present = wanted.isInitial() ? wanted : SetupChanges.read(node);
-    this.applies = !present.cluster().equals(wanted.cluster()) && !hasKeys.getAsBoolean();
+    this.applies =
+        present.known() && !present.cluster().equals(wanted.cluster()) && !hasKeys.getAsBoolean();
     if (!(applies && SetupChanges.closesDefault(wanted.users()))) {
       requireClosed(present);
     }

@@ -54,13 +54,13 @@ public record SetupChanges(NodeClient node, SetupJson wanted, SetupJson present)
     void set(String name, Optional<T> value) throws IOException;
   }
 
-  /** The setup of a running cluster. A node of 0.6.0 tells none. */
+  /** The setup of a running cluster. A node of 0.6.0 tells only whether it knows the caller. */
   public static SetupJson read(NodeClient node) throws IOException {
     try {
       return node.get(Endpoint.SETUP.with("?timeout=15s"));
     } catch (NodeClient.RefusedException e) {
       if (e.is("no-such-route")) {
-        return SetupJson.UNKNOWN;
+        return SetupJson.unknown(!node.get(Endpoint.ACCESS).user().isEmpty());
       }
       throw e;
     }

@@ -6,7 +6,6 @@ import dev.memdi.api.ByteSize;
 import dev.memdi.api.Result;
 import dev.memdi.cli.backup.BackupText;
 import dev.memdi.cli.backup.KeyspaceList;
-import dev.memdi.cli.backup.SetupChanges;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.recovery.backup.BackupWriter;
 import dev.memdi.recovery.backup.Part;
@@ -79,9 +78,9 @@ final class SalvagedBackup implements SalvageOutput, Closeable {
   private SetupJson setup(List<Survivors.StoredKeyspace> stored) {
     SortedMap<String, KeyspacesJson.Limits> quotas = new TreeMap<>();
     stored.forEach(it -> quotas.put(it.name(), KeyspacesJson.Limits.of(survivors.quota(it))));
-    var users = Optional.of(survivors.users());
-    boolean closed = survivors.hadUserFile() || SetupChanges.closesDefault(users);
-    return new SetupJson("", closed, survivors.settings(), quotas, users);
+    // The configuration may have kept anonymous clients out, so any user counts.
+    boolean closed = survivors.hadUserFile() || !survivors.users().isEmpty();
+    return new SetupJson("", closed, survivors.settings(), quotas, Optional.of(survivors.users()));
   }
 
   @Override

@@ -14,6 +14,7 @@ import dev.memdi.cli.migration.RemoteKeyspace;
 import dev.memdi.recovery.archive.PointFollower;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,9 @@ final class Promotion {
   /** A marker that has not changed for this long has no running command. */
   private static final long SILENCE_MILLIS = 3_000;
 
+  /** A running command that has reached no point for this long may never do so. */
+  private static final long PATIENCE_MILLIS = 60_000;
+
   /** An archiver takes a point every ten seconds, by default. */
   private static final long FREEZE_MILLIS = 20_000;
 
@@ -41,7 +45,10 @@ final class Promotion {
   private final StandbyContext context;
   private final boolean acceptsLoss;
   private final long begun = System.currentTimeMillis();
-  private final SortedMap<String, ImportWriter> writers = new TreeMap<>(); // with the last markers
+
+  /** With the last markers. That of {@code default} guards leaderless copies, so it closes last. */
+  private final SortedMap<String, ImportWriter> writers =
+      new TreeMap<>(Comparator.comparing(Keyspace.DEFAULT::equals).thenComparing(String::valueOf));
 
   /** The keyspaces that this command has brought as far as the archive allows, with that time. */
   private final Map<String, Long> finished = new HashMap<>();
@@ -55,6 +62,8 @@ final class Promotion {
     Optional<Boolean> isStandby = StandbyContext.isStandby(SetupChanges.read(context.node()));
     if (!isStandby.orElseThrow(
         () -> new IOException(context.node().reached() + " is no standby"))) {
+      context.node().writeAsStandby(false);
+      context.unmark();
       throw context.promoted();
     }
     try (Standby standby = new Standby(context)) {
@@ -79,9 +88,14 @@ final class Promotion {
                       ArchiverLog.time(marker.millis()),
                       marker.frozen() ? ", with every write" : "; later writes are lost"));
     }
+    for (String name : finished.keySet()) {
+      if (!writers.containsKey(name)) {
+        context.log().print("warning: the archive has no point of keyspace " + name);
+      }
+    }
     context.setStandby(false);
     context.node().writeAsStandby(false);
-    writers.values().forEach(ImportWriter::unmark);
+    context.unmark();
     context
         .log()
         .print(
@@ -98,7 +112,9 @@ final class Promotion {
       long now = System.currentTimeMillis();
       changedAt = markers.equals(seen) ? changedAt : now;
       seen = markers;
-      List<String> open = writers.keySet().stream().filter(name -> !isFinal(name)).toList();
+      Set<String> open = new TreeSet<>(writers.keySet());
+      open.addAll(finished.keySet());
+      open.removeIf(this::isFinal);
       if (behind.isEmpty() && open.isEmpty()) {
         return;
       } else if (!open.isEmpty()
@@ -108,14 +124,14 @@ final class Promotion {
             ("the archive does not show that keyspace %s is frozen, so it may lack writes. Run memdi keyspace"
                     + " freeze at the source while its archiver runs. If the source is lost, add --accept-loss")
                 .formatted(String.join(", ", open)));
-      } else if (!behind.isEmpty() && now > changedAt + SILENCE_MILLIS) {
+      } else if (!behind.isEmpty()
+          && now > Math.min(changedAt + SILENCE_MILLIS, begun + PATIENCE_MILLIS)) {
         context.log().print("no running memdi standby writes the last point, so this command does");
         if (standby.follow(behind::contains)) {
           readMarkers();
           behind.forEach(name -> finished.put(name, markerOf(name).millis()));
-        } else {
-          failures++;
         }
+        failures += readMarkers().stream().anyMatch(behind::contains) ? 1 : 0;
       }
       context
           .progress()
@@ -124,7 +140,7 @@ final class Promotion {
                   ? "waiting for a point that shows the freeze of " + String.join(", ", open)
                   : "waiting for the last point of " + String.join(", ", behind));
     }
-    throw new IOException("the last point can't be written: see above");
+    throw new IOException("the last point can't be written: see above, and memdi archive --verify");
   }
 
   private Marker markerOf(String keyspace) {
@@ -148,6 +164,7 @@ final class Promotion {
       String name = keyspace.keyspace();
       if (keyspace.isLeaderless()) {
         behind.remove(name);
+        finished.remove(name);
         continue;
       }
       ImportWriter writer = Marker.writer(new RemoteKeyspace(context.node(), keyspace));
@@ -172,7 +189,7 @@ final class Promotion {
       case AT_POINT ->
           (marker.millis() > begun && !marker.frozen())
               || PointFollower.isLast(context.store(), keyspace, marker.segment(), marker.millis())
-              || finished.getOrDefault(keyspace, 0L) == marker.millis();
+              || (acceptsLoss && finished.getOrDefault(keyspace, 0L) == marker.millis());
     };
   }
 

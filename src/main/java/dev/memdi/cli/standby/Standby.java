@@ -113,10 +113,15 @@ final class Standby implements AutoCloseable {
         node.send(Endpoint.THAW.at(keyspace.keyspace()).with("?timeout=15s"));
       }
     }
+    if (!isStandby.orElse(false)) {
+      context.unmark();
+    }
     ImportWriter writer = Marker.writer(RemoteKeyspace.find(node, Keyspace.DEFAULT));
-    if (!Marker.of(writer).cluster().equals(context.cluster()) && hasKeys(keyspaces)) {
-      requireNew(saved);
-      save(saved.orElseThrow(this::inUse));
+    if (!Marker.of(writer).cluster().equals(context.cluster())) {
+      if (hasKeys(keyspaces)) {
+        requireNew(saved);
+        save(saved.orElseThrow(this::inUse));
+      }
       ofDefault.claim();
     }
   }
@@ -271,8 +276,10 @@ final class Standby implements AutoCloseable {
       }
     } else if (copied.getOrDefault(name, 0L) != last) {
       ofDefault.claim(); // so that no promotion takes half of the copy
-      copy(archive.copies().lastEntry().getValue(), name, present);
-      copied.put(name, last);
+      var copy = archive.copies().lastEntry().getValue();
+      if (attempt(name + ": copying", () -> copy(copy, name, present), ofDefault)) {
+        copied.put(name, last);
+      }
     }
   }
 

@@ -7,6 +7,8 @@ import dev.memdi.cli.archive.ArchiverLog;
 import dev.memdi.cli.backup.SetupChanges;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.Retry;
+import dev.memdi.cli.migration.ImportWriter;
+import dev.memdi.cli.migration.RemoteKeyspace;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.recovery.archive.ArchivedSetups;
@@ -86,19 +88,34 @@ record StandbyContext(
     SetupJson wanted = wanted();
     SetupJson present = SetupChanges.read(node);
     requireClosed(wanted, present);
-    if (wanted.equals(SetupJson.UNKNOWN)) {
+    if (!wanted.known()) {
       return;
+    }
+    if (!withQuotas) {
+      wanted.quotas().replaceAll((_, _) -> KeyspacesJson.Limits.NONE);
     }
     var all = new SetupChanges(node, wanted, present);
     List<SetupChanges.Change> changes = new ArrayList<>(all.ofUsers(SetupChanges.userOf(node)));
     changes.addAll(all.ofSettings());
-    changes.addAll(withQuotas ? all.ofQuotas() : List.of());
+    changes.addAll(all.ofQuotas());
     for (SetupChanges.Change change : changes) {
       log.print(
           change.apply().map("warning: left out: "::concat).orElse("followed: " + change.name()));
     }
     if (wanted.closed() && wanted.users().isEmpty()) {
       log.print("warning: the archive has no users, since its archiver is no admin");
+    }
+  }
+
+  /** Empties the markers, which an interrupted promotion may have left. */
+  void unmark() throws IOException {
+    for (KeyspacesJson.Entry keyspace : keyspaces().values()) {
+      if (!keyspace.isLeaderless()) {
+        ImportWriter writer = Marker.writer(new RemoteKeyspace(node, keyspace));
+        if (!Marker.of(writer).cluster().isEmpty()) {
+          writer.unmark();
+        }
+      }
     }
   }
 

@@ -3,6 +3,7 @@ package dev.memdi.recovery.archive;
 import dev.memdi.api.Bytes;
 import dev.memdi.recovery.archive.store.ArchiveStore;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.NavigableMap;
@@ -25,6 +26,19 @@ public record ArchivedSetups(ArchiveStore store) {
     try (var object = ArchiveObject.open(store, found.getValue(), ArchiveObject.Kind.SETUP)) {
       return object.head().utf8();
     }
+  }
+
+  /** What is wrong with each damaged one. */
+  public List<String> faults() throws IOException {
+    List<String> faults = new ArrayList<>();
+    for (long millis : list().keySet()) {
+      try {
+        var _ = at(millis);
+      } catch (DamagedObjectException e) {
+        faults.add(String.valueOf(e.getMessage()));
+      }
+    }
+    return faults;
   }
 
   /** The time of the last one; 0 if there is none. */

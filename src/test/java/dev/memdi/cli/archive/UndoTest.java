@@ -248,7 +248,9 @@ class UndoTest {
           "HSET other f old",
           "SET same 1",
           "FT.CREATE kept ON HASH SCHEMA a TEXT",
-          "FT.CREATE lost ON HASH SCHEMA a TEXT");
+          "FT.CREATE lost ON HASH SCHEMA a TEXT",
+          "FT.ALIASADD moved lost",
+          "FT.ALIASADD free lost");
       shop.succeed(new BackupCommand(), backup);
       Await.value("the field expires", () -> shop.call("HEXISTS h gone"), ":0"::equals);
       shop.call(
@@ -259,7 +261,8 @@ class UndoTest {
           "RPUSH l new",
           "ZADD other 1 a",
           "SET same 1",
-          "FT.CREATE kept ON HASH SCHEMA newer TAG");
+          "FT.CREATE kept ON HASH SCHEMA newer TAG",
+          "FT.ALIASADD moved kept");
 
       String printed = shop.succeed(new RestoreCommand(), backup, "--only-missing");
 
@@ -284,7 +287,8 @@ class UndoTest {
             .containsOnly("a", "9", "b", "2");
         assertThat(texts(client, "LRANGE", "l", "0", "-1")).containsOnly("new");
         assertThat(texts(client, "FT._LIST")).containsOnly("kept", "lost");
-        assertThat(client.call("FT.INFO", "kept")).contains("newer");
+        assertThat(client.call("FT.INFO", "moved")).contains("kept", "newer");
+        assertThat(client.call("FT.INFO", "free")).contains("lost");
       }
     }
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.cli.admin.Ended;
 import dev.memdi.cli.admin.Site;
+import dev.memdi.cli.archive.ArchiveCommand;
 import dev.memdi.cli.salvage.SalvageCommand;
 import dev.memdi.cli.terminal.StandardStreams;
 import dev.memdi.edge.resp.RawRespClient;
@@ -14,9 +15,11 @@ import dev.memdi.testing.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +73,7 @@ class SafeRestoreTest {
       setUpShop(shop);
       shop.succeed(new BackupCommand(), backup);
       shop.archive(archive, "1s").close();
+      Await.that("the node has stored its catalog", () -> hasCatalog(directory.resolve("shop")));
     }
     try (Stream<Path> files = Files.walk(directory.resolve("shop"))) {
       Path data =
@@ -88,6 +92,55 @@ class SafeRestoreTest {
         assertThat(fresh.succeed(new RestoreCommand(), source.toArray()))
             .contains("restored: user till", "restored: quota of default");
         assertIsShop(fresh);
+      }
+    }
+  }
+
+  private static boolean hasCatalog(Path data) {
+    try (Stream<Path> files = Files.walk(data)) {
+      var catalog = files.filter(it -> it.endsWith("catalog") && Files.isRegularFile(it)).findAny();
+      return catalog.isPresent()
+          && Files.readString(catalog.get(), StandardCharsets.ISO_8859_1).contains("backup");
+    } catch (IOException | UncheckedIOException _) {
+      return false;
+    }
+  }
+
+  @Test
+  void aDamagedSetupIsReportedAndKeepsTheKeysClosed() throws IOException {
+    Path archive = directory.resolve("archive");
+    try (Site shop = new Site(1, "")) {
+      shop.call("SET order 1");
+      shop.archive(archive, "1s").close();
+      shop.call("FLUSHALL");
+      try (Stream<Path> setups = Files.list(archive.resolve("default/setup"))) {
+        Files.writeString(setups.findAny().orElseThrow(), "rubbish", StandardOpenOption.WRITE);
+      }
+
+      Ended verified = shop.run(new ArchiveCommand(), "--verify", archive);
+      assertThat(verified.code()).isOne();
+      assertThat(verified.out() + verified.err()).contains("default/setup/");
+      assertThat(shop.fail(new RestoreCommand(), archive, "--time=latest")).contains("--open");
+      assertThat(shop.succeed(new RestoreCommand(), archive, "--time=latest", "--open"))
+          .contains("Users and settings are left out", "1 key was written");
+    }
+  }
+
+  @Test
+  void aKeyThatIsTooLargeStopsNoOther() {
+    Path backup = directory.resolve("backup");
+    try (Site shop = new Site(1, "")) {
+      shop.call("SET " + "k".repeat(2000) + " 1", "SET small 1");
+      IntStream.range(0, 6).forEach(_ -> shop.call("RPUSH list " + "e".repeat(500_000)));
+      shop.succeed(new BackupCommand(), backup);
+    }
+    String limits = "memdi.limits { key = 1000B, value = 600kB, message = 2MiB }";
+    for (String option : List.of("--only-missing", "--into-existing")) {
+      try (Site other = new Site(1, limits)) {
+        other.call("SET own 1");
+        assertThat(other.fail(new RestoreCommand(), backup, option))
+            .contains("kkk", "was not restored", "The others are named above");
+        assertThat(other.call("EXISTS own small")).isEqualTo(":2");
       }
     }
   }

@@ -16,6 +16,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -53,14 +54,17 @@ class StandbyTest {
   void aPlannedMoveAndTheWayBackLoseNothing() throws IOException {
     try (Site near = new Site(1, "");
         Site far = new Site(1, "memdi.cluster.shards = 3")) {
+      var worker = CompletableFuture.supplyAsync(() -> far.call("BLPOP jobs 0"));
+      await(far, "INFO clients", "blocked_clients:1");
       try (var archiver = near.archive(file("near"), "1s");
           var standby = far.start(new StandbyCommand(), file("near"));
           RawRespClient client = near.client()) {
         var _ = RandomState.write(client, TestProfile.firstSeed(), 50, 1000);
-        near.call("SET first 1");
+        near.call("RPUSH jobs only-here", "SET first 1");
         await(far, "GET first", "1");
         assertThat(far.call("SET first 2")).startsWith("-READONLY this cluster is a standby");
         assertThat(far.call("BLPOP jobs 0")).startsWith("-READONLY");
+        assertThat(worker.join()).startsWith("-READONLY");
         assertThat(far.succeed(new KeyspaceCommand(), "list")).contains("standby");
         assertThat(far.fail(new RestoreCommand(), file("near"), "--time=latest", "--into-existing"))
             .contains("is a standby");
@@ -127,7 +131,7 @@ class StandbyTest {
           assertThat(near.call("GET changed")).contains("1");
         }
         assertThat(far.succeed(new RestoreCommand(), file("saved"), "--only-missing"))
-            .contains("2 keys of", "key 'changed'", "1 key were written");
+            .contains("2 keys of", "key 'changed'", "1 key was written");
         assertThat(far.call("EXISTS lost")).isEqualTo(":1");
       }
     }

@@ -6,6 +6,7 @@ import static dev.memdi.edge.http.admin.AdminRoute.query;
 import dev.memdi.access.Access;
 import dev.memdi.access.Caller;
 import dev.memdi.access.Need;
+import dev.memdi.access.Origin;
 import dev.memdi.access.User;
 import dev.memdi.access.UserRules;
 import dev.memdi.admin.json.Endpoint;
@@ -65,8 +66,8 @@ public final class SettingRoutes {
     Caller caller = context.node().caller();
     return new SetupJson(
         AdmissionStatus.of(context.backend().system()).seals().cluster().orElse(""),
-        access.expectsAuthentication()
-            && !Need.READ.isMetBy(access.anonymous(caller.origin()).user()),
+        // protected mode keeps other machines out of a cluster that has no password
+        !Need.READ.isMetBy(access.anonymous(new Origin("", "127.0.0.1")).user()),
         settings,
         quotas,
         Need.MANAGE.isMetBy(caller.user()) ? Optional.of(rulesOfUsers(access)) : Optional.empty());
