@@ -7,34 +7,44 @@ parts: archiver  the mix of bench/application.py with the archiver off and on: i
        restore   memdi restore of a million keys beside memdi import of the same keys
        large     a restore of ten million keys beside that of one million; it needs 12 GB
        archive   memdi restore --time latest of the million, from a base, beside the restore of a file
+       load      the bytes that one node restores in a second of its CPU time, beside Valkey's load of the same keys
 
 The archiver writes to a directory. In the turns without it, it stands still, so that its start and its base are not
-measured. The other parts share a second cluster, which is flushed before each turn. Their values have 32 bytes, and
-their times include the start of the command's JVM. A ratio is the median of those within a round.
+measured. The next three parts share a second cluster, which is flushed before each turn. Their values have 32 bytes, and
+their times include the start of the command's JVM. "load" has values of 200 bytes, and a new node in memory for each round.
+A ratio is the median of those within a round.
 
-Exits with 1 if a restore lacks keys. It takes about 11 minutes on two cores. Needs gcc and Linux.
+Exits with 1 if a restore lacks keys. It takes about 13 minutes on two cores. Needs gcc, valkey-server and Linux.
 """
 import argparse, contextlib, glob, os, signal, socket, statistics, subprocess, tempfile, time
 
-from application import FIXED_RATE, Client, primary_port, result_of
+from application import FIXED_RATE, Client, await_idle, cpu_seconds, primary_port, result_of
 from cluster import ROOT, wait
-from systems import Memdi, await_ports, end, reached
+from systems import Memdi, OneMemdi, Valkey, await_ports, end, reached
 
-PARTS = ("archiver", "restore", "large", "archive")
+PARTS = ("archiver", "restore", "large", "archive", "load")
 MEMDI = os.path.join(ROOT, "memdi")
 CATCH_UP_SECONDS = 2
 
 
 @contextlib.contextmanager
+def running(system):
+    try:
+        await_ports(system, [system.resp])
+        system.await_ready()
+        yield system
+    finally:
+        end(system)
+
+
+def scratch():
+    return tempfile.TemporaryDirectory(prefix="recovery-", dir=os.path.join(ROOT, "target"))
+
+
+@contextlib.contextmanager
 def cluster(args):
-    with tempfile.TemporaryDirectory(prefix="recovery-", dir=os.path.join(ROOT, "target")) as folder:
-        memdi = Memdi(folder, number=args.number)
-        try:
-            await_ports(memdi, [node.http for node in memdi.nodes])
-            memdi.await_ready()
-            yield memdi, folder
-        finally:
-            end(memdi)
+    with scratch() as folder, running(Memdi(folder, number=args.number)) as memdi:
+        yield memdi, folder
 
 
 def at(memdi):
@@ -44,10 +54,10 @@ def at(memdi):
 class Archiver:
     """memdi archive, from the moment that it has a base."""
 
-    def __init__(self, memdi, folder):
+    def __init__(self, memdi, folder, *options):
         self.target, self.log = os.path.join(folder, "archive"), os.path.join(folder, "archiver.log")
         with open(self.log, "w") as log:
-            self.process = subprocess.Popen([MEMDI, "archive", *at(memdi), self.target], stdout=log, stderr=log)
+            self.process = subprocess.Popen([MEMDI, "archive", *at(memdi), self.target, *options], stdout=log, stderr=log)
 
     def __enter__(self):
         try:
@@ -112,11 +122,12 @@ def cost_of_archiver(memdi, folder, args):
     report("p99.9 at %d/s, archiver on / off" % args.rate, tails, "ms", "aim: at most 2")
 
 
-def write_rdb(path, keys):
+def write_rdb(path, keys, size=32):
     """Strings in no order. A checksum of zero means that there is none."""
+    length = bytes([size]) if size < 64 else (0x4000 + size).to_bytes(2, "big")
     with open(path, "wb") as file:
         file.write(b"REDIS0009\xfe\x00")
-        file.writelines(b"\x00\x0ekey:%010d\x20%s" % (i * 7919 % 10**10, os.urandom(16).hex().encode())
+        file.writelines(b"\x00\x0ekey:%010d%s%s" % (i * 7919 % 10**10, length, os.urandom(size // 2).hex().encode())
                         for i in range(keys))
         file.write(b"\xff" + bytes(8))
 
@@ -145,10 +156,10 @@ def timed(memdi, keys, *words):
     return seconds
 
 
-def files(memdi, folder, keys):
+def files(memdi, folder, keys, size=32):
     """Returns an RDB file and a backup of the same keys, which the cluster then has."""
     rdb, backup = (os.path.join(folder, "%d.%s" % (keys, kind)) for kind in ("rdb", "backup"))
-    write_rdb(rdb, keys)
+    write_rdb(rdb, keys, size)
     timed(memdi, keys, "import", rdb)
     run(memdi, "backup", backup)
     return rdb, backup
@@ -174,6 +185,35 @@ def restores(memdi, folder, parts, args):
         small, many = restore(), 10 * args.keys
         large = timed(memdi, many, "restore", files(memdi, folder, many)[1])
         report("restore of %d / of %d keys" % (many, args.keys), [(large, small)], "s", "aim: at most 12")
+
+
+def load(folder, args):
+    with running(OneMemdi(folder)) as memdi:
+        rdb, backup = files(memdi, folder, args.keys, 200)
+
+    def rate(system, fill):
+        await_idle([system])
+        before = cpu_seconds(system)
+        fill()
+        await_idle([system])
+        return args.keys * 214 / 1e6 / (cpu_seconds(system) - before)
+
+    def turns():
+        with running(OneMemdi(folder)) as memdi:
+            cold, warm = (rate(memdi, lambda: timed(memdi, args.keys, "restore", backup)) for _ in range(2))
+        with scratch() as home:
+            valkey = Valkey(home, append_only=False)
+            end(valkey)
+            os.link(rdb, os.path.join(home, "redis-%d" % valkey.resp, "dump.rdb"))
+            valkey.start()
+            with running(valkey):
+                if ask(valkey, b"DBSIZE") != b":%d" % args.keys:
+                    raise SystemExit("Valkey has not loaded the keys")
+                return cold, warm, args.keys * 214 / 1e6 / cpu_seconds(valkey)
+
+    cold, warm, valkey = zip(*(turns() for _ in range(args.rounds)))
+    report("load, a new node / Valkey", list(zip(cold, valkey)), "MB per CPU second", "aim: at least 0.6")
+    report("load, after a FLUSHALL / Valkey", list(zip(warm, valkey)), "MB per CPU second", "no aim")
 
 
 def prepare(parser, known):
@@ -205,9 +245,12 @@ def main():
     if "archiver" in parts:
         with cluster(args) as (memdi, folder):
             cost_of_archiver(memdi, folder, args)
-    if parts - {"archiver"}:
+    if parts - {"archiver", "load"}:
         with cluster(args) as (memdi, folder):
             restores(memdi, folder, parts, args)
+    if "load" in parts:
+        with scratch() as folder:
+            load(folder, args)
 
 
 if __name__ == "__main__":

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sets of one shard without TTLs and conditions, as the bytes that the log stores. Only a node's
- * Redis server sends it; clients may not.
+ * Redis server and its restore send it; clients may not.
  *
  * <p>A run consists of {@linkplain #asSteps writes}, one for each pipeline. Each write takes its
  * own log index and revision, but all share one sequence number and one outcome. The result is

@@ -161,6 +161,29 @@ public final class CopyStream {
     return ResultCodec.readPageSize(new ByteReader(page));
   }
 
+  /** Gets the positions of a key and its value in the array of a page. */
+  public interface Places {
+    void add(int keyAt, int keyLength, int valueAt, int valueLength);
+  }
+
+  /** Finds the entries of a page without decoding them. Returns false at one with a TTL. */
+  public static boolean findLasting(Bytes page, Places places) {
+    ByteReader in = new ByteReader(page);
+    for (int left = ResultCodec.readPageSize(in); left > 0; left--) {
+      int keyLength = (int) in.takeUpTo(Integer.MAX_VALUE, "a length");
+      int keyAt = page.length() - in.remaining();
+      in.skip(keyLength);
+      int valueLength = (int) in.takeUpTo(Integer.MAX_VALUE, "a length");
+      places.add(keyAt, keyLength, page.length() - in.remaining(), valueLength);
+      in.skip(valueLength);
+      var ignored = OperationCodec.takeRevision(in);
+      if (in.takeBoolean()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** Decodes entries that {@link #pageBytes} encoded. */
   public static List<Result.Entry> readPage(ByteReader in) {
     if (!(ResultCodec.read(in) instanceof Result.Page page) || page.entries().isEmpty()) {

@@ -72,7 +72,7 @@ final class RestoreBatches implements AutoCloseable {
     batchBytes += partsBytes;
     parts.clear();
     partsBytes = 0;
-    if (batchKeys == MAX_KEYS || batchBytes >= MAX_BYTES) {
+    if (batchKeys == (collections ? MAX_KEYS : 2 * MAX_KEYS) || batchBytes >= MAX_BYTES) {
       sendBatch(keyspace);
     }
   }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -89,7 +90,11 @@ public final class RestoredKeys {
 
   private void postStrings(List<Result.Entry> entries) throws IOException {
     String target = "/strings" + parameters + (hasLeaders ? "" : "&read=quorum");
-    var _ = node.post(target, CopyStream.pageBytes(entries).array());
+    // a node is faster with a page that has no TTL
+    for (var page :
+        entries.stream().collect(Collectors.groupingBy(it -> it.ttl().isPresent())).values()) {
+      var _ = node.post(target, CopyStream.pageBytes(page).array());
+    }
   }
 
   /** Writes whole collections. A late duplicate replaces each with the same elements. */

@@ -2,6 +2,7 @@ package dev.memdi.routing.guard;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.HashSlot;
+import dev.memdi.api.SetRun;
 import java.util.Arrays;
 
 /** The names and values of a pipeline's sets, as positions in the bytes that a client has sent. */
@@ -56,6 +57,10 @@ public final class PlainSets {
   /** The position behind the value of a set. */
   public int end(int set) {
     return valueAt(set) + valueLength(set);
+  }
+
+  void addTo(SetRun.Builder run, Bytes prefix, int set) {
+    run.add(prefix, array, nameAt(set), nameLength(set), valueAt(set), valueLength(set));
   }
 
   /** A name has the same slot in each database. */

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,12 +59,8 @@ public final class SetRuns {
       Duration timeout,
       BooleanSupplier givesUp,
       Consumer<List<Outcome>> whenDone) {
-    Router router = guard.pinned().unguardedFor(sets);
-    if (router == null
-        || ack == Ack.LEADER // only a single set is answered before its commit
-        || !router.knowsCluster() // plain sets need not wait for that
-        || router.isMemoryFull() // a leader can't leave the refused parts of a run out of its log
-        || !router.hasLeaders()) {
+    Router router = routerFor(guard, sets, ack);
+    if (router == null) {
       return false;
     }
     Group group = open;
@@ -77,6 +74,45 @@ public final class SetRuns {
       flush();
     }
     return true;
+  }
+
+  /**
+   * Submits a page of a restore at once, or nothing if it must take the general path.
+   *
+   * @param submission gets the run of each shard that has one
+   */
+  public static void submitPage(
+      GuardedRouter guard, PlainSets sets, Ack ack, Function<SetRun, Submission> submission) {
+    Router router = routerFor(guard, sets, ack);
+    if (router == null) {
+      return;
+    }
+    int[] shards = new int[sets.count()];
+    int[] bytes = new int[router.shards()];
+    for (int i = 0; i < shards.length; i++) {
+      shards[i] = sets.shardOf(i, bytes.length);
+      bytes[shards[i]] += SetRun.sizeOf(sets.nameLength(i), sets.valueLength(i));
+    }
+    var runs = Arrays.stream(bytes).mapToObj(SetRun.Builder::new).toList();
+    for (int i = 0; i < shards.length; i++) {
+      sets.addTo(runs.get(shards[i]), Bytes.EMPTY, i);
+    }
+    for (int shard = 0; shard < bytes.length; shard++) {
+      if (bytes[shard] > 0) {
+        router.submit(submission.apply(runs.get(shard).build()).inShard(shard));
+      }
+    }
+  }
+
+  private static @Nullable Router routerFor(GuardedRouter guard, PlainSets sets, Ack ack) {
+    Router router = guard.pinned().unguardedFor(sets);
+    return router == null
+            || ack == Ack.LEADER // only a single set is answered before its commit
+            || !router.knowsCluster() // plain sets need not wait for that
+            || router.isMemoryFull() // a leader can't leave a run's refused parts out of its log
+            || !router.hasLeaders()
+        ? null
+        : router;
   }
 
   private void flush() {
@@ -256,13 +292,7 @@ public final class SetRuns {
     void addTo(SetRun.Builder run, int first) {
       int i = first;
       do {
-        run.add(
-            prefix,
-            sets.array(),
-            sets.nameAt(i),
-            sets.nameLength(i),
-            sets.valueAt(i),
-            sets.valueLength(i));
+        sets.addTo(run, prefix, i);
         i = nexts[i];
       } while (i > 0);
     }

@@ -28,6 +28,7 @@ import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.guard.PlainSets;
 import dev.memdi.routing.guard.SizeCheck;
 import dev.memdi.search.StoredIndex;
 import java.time.Duration;
@@ -60,7 +61,7 @@ final class RestoreRoutes {
   private static final Bytes COPIED_FUNCTIONS =
       Database.key(Database.SCRIPTS, Bytes.utf8(ScriptCommand.COPIED_FUNCTIONS)).bytes();
 
-  /** A decoded string takes many times its bytes if it is short. A restore sends at most 2,048. */
+  /** A decoded string takes many times its bytes if it is short. */
   private static final int MAX_STRINGS = 4096;
 
   private RestoreRoutes() {}
@@ -71,7 +72,8 @@ final class RestoreRoutes {
     return withPage(
         context,
         MAX_STRINGS,
-        (page, _) -> {
+        (body, budget) -> {
+          List<Result.Entry> page = entries(body, budget);
           byte[] present = new byte[page.size()];
           var reads = new CompletableFuture<?>[page.size()];
           Arrays.setAll(
@@ -94,7 +96,12 @@ final class RestoreRoutes {
     return withPage(
         context,
         MAX_STRINGS,
-        (page, _) -> {
+        (body, budget) -> {
+          Optional<CompletionStage<HttpResponse>> undecoded = lasting(context, sending, body);
+          if (undecoded.isPresent()) {
+            return undecoded.get();
+          }
+          List<Result.Entry> page = entries(body, budget);
           List<Step> steps = new ArrayList<>();
           Map<Boolean, List<Result.Entry>> byKind =
               page.stream()
@@ -117,6 +124,25 @@ final class RestoreRoutes {
               .thenCompose(_ -> restoreIndexes(context, sending, indexes))
               .thenApply(_ -> Responses.empty(204));
         });
+  }
+
+  /** Writes strings without TTLs as a pipeline's sets are written: they stay bytes. */
+  private static Optional<CompletionStage<HttpResponse>> lasting(
+      RequestContext context, Sending sending, Bytes body) {
+    PlainSets sets = new PlainSets(body.array(), MAX_STRINGS);
+    List<CompletableFuture<Outcome.Done>> all =
+        !body.isEmpty() && CopyStream.findLasting(body, sets::add)
+            ? sending.restore(sets)
+            : List.of();
+    return all.isEmpty()
+        ? Optional.empty()
+        : Optional.of(checked(context, all).thenApply(_ -> Responses.empty(204)));
+  }
+
+  private static CompletionStage<?> checked(
+      RequestContext context, List<CompletableFuture<Outcome.Done>> writes) {
+    return CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new))
+        .thenRun(() -> writes.forEach(done -> check(context, done.join())));
   }
 
   /** Any shard's copy of a definition restores it in all shards, however many there are now. */
@@ -189,7 +215,8 @@ final class RestoreRoutes {
     return withPage(
         context,
         Integer.MAX_VALUE, // a restore limits the keys of a page, but not their parts
-        (page, budget) -> {
+        (body, budget) -> {
+          List<Result.Entry> page = entries(body, budget);
           List<Key> keys = page.stream().map(Result.Entry::key).distinct().toList();
           if (sending.router().keyspace().isLeaderless() || keys.size() > 1) {
             context.refuseHeaders("If-Match", "If-None-Match");
@@ -239,10 +266,14 @@ final class RestoreRoutes {
   }
 
   /** An empty body is a page without keys. A restore of 0.6.0 begins with one. */
+  private static List<Result.Entry> entries(Bytes body, DecodeBudget budget) {
+    return body.isEmpty() ? List.of() : CopyStream.readPage(new ByteReader(body, budget));
+  }
+
   private static CompletionStage<HttpResponse> withPage(
       RequestContext context,
       int maxEntries,
-      BiFunction<List<Result.Entry>, DecodeBudget, CompletionStage<HttpResponse>> answer) {
+      BiFunction<Bytes, DecodeBudget, CompletionStage<HttpResponse>> answer) {
     return context
         .body()
         .read("the body", context.limits().message())
@@ -254,10 +285,7 @@ final class RestoreRoutes {
                       ProblemType.TOO_LARGE,
                       "the page has more than %d entries: send it in parts".formatted(maxEntries));
                 }
-                DecodeBudget budget = context.body().decodeBudget();
-                List<Result.Entry> page =
-                    body.isEmpty() ? List.of() : CopyStream.readPage(new ByteReader(body, budget));
-                return answer.apply(page, budget);
+                return answer.apply(body, context.body().decodeBudget());
               } catch (MalformedBytesException e) {
                 throw Rejection.invalid("the body is not a page of a backup: " + e.getMessage());
               }
@@ -293,9 +321,8 @@ final class RestoreRoutes {
                     .submit(condition -> sending.restore(onlyIf(condition, write)))
                     .toCompletableFuture())
             .toList();
-    return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
+    return checked(context, all)
         .thenApply(_ -> {
-          all.forEach(done -> check(context, done.join()));
           return conditions.arePresent()
                   && all.size() == 1
                   && all.getFirst().join().result() instanceof Result.Many(var results)

@@ -25,9 +25,12 @@ import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Submission;
 import dev.memdi.routing.guard.GuardedRouter;
+import dev.memdi.routing.guard.PlainSets;
+import dev.memdi.routing.guard.SetRuns;
 import dev.memdi.routing.guard.SizeCheck;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -376,8 +379,28 @@ public record RequestContext(
     }
 
     public void restore(Operation write, Consumer<Outcome> whenDone) {
+      router.submit(restoring(write, whenDone));
+    }
+
+    /** Returns the write of each shard; none if the sets must take the general path. */
+    public List<CompletableFuture<Outcome.Done>> restore(PlainSets sets) {
+      List<CompletableFuture<Outcome.Done>> all = new ArrayList<>();
+      if (router instanceof GuardedRouter guard && database() == 0) {
+        SetRuns.submitPage(
+            guard,
+            sets,
+            ack,
+            run -> {
+              all.add(new CompletableFuture<>());
+              return restoring(run, completing(all.getLast()));
+            });
+      }
+      return all;
+    }
+
+    private Submission restoring(Operation write, Consumer<Outcome> whenDone) {
       var purpose = isOfStandby() ? Submission.Purpose.STANDBY : Submission.Purpose.RESTORE;
-      router.submit(new Submission(request(write), whenDone).with(purpose));
+      return new Submission(request(write), whenDone).with(purpose);
     }
 
     public Request request(Operation operation) {
