@@ -51,7 +51,7 @@ spec:
             - secretRef:
                 name: "memdi-archive"
           env:
-            # A user with the role operator is enough.
+            # An operator can make archives and backups, but without the users. A standby needs an admin.
             - name: MEMDI_URL
               value: http://memdi-client:3001
             - name: MEMDI_USER

@@ -57,7 +57,7 @@ spec:
                   conf/container-start backup "/backups/`date -u +%Y%m%dT%H%M%SZ`.backup"
                   find /backups -maxdepth 1 \( -name '*.backup' -o -name '*.partial' \) -mtime +13 -delete
               env:
-                # A user with the role operator is enough.
+                # An operator can make archives and backups, but without the users. A standby needs an admin.
                 - name: MEMDI_URL
                   value: http://memdi-client:3001
                 - name: MEMDI_USER

@@ -17,3 +17,5 @@ scrape_configs:
     #tls_config: { ca_file: ca.crt }
   # If you run `memdi archive --metrics 9381`:
   #- { job_name: memdi-archive, static_configs: [{ targets: ["127.0.0.1:9381"] }] }
+  # If you run `memdi standby --metrics 9382`:
+  #- { job_name: memdi-standby, static_configs: [{ targets: ["127.0.0.1:9382"] }] }

@@ -60,6 +60,19 @@ archive:
   affinity: {}
   extraVolumes: []
   extraVolumeMounts: []
+standby:
+  enabled: false
+  source: ""
+  envSecretName: ""
+  serviceAccountName: ""
+  s3CaSecretName: ""
+  user: admin
+  secretName: ""
+  resources: {requests: {cpu: 250m}, limits: {memory: 2Gi}}
+  podAnnotations: {}
+  affinity: {}
+  extraVolumes: []
+  extraVolumeMounts: []
 backup:
   enabled: false
   schedule: "0 3 * * *"

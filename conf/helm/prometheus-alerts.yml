@@ -178,3 +178,16 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The daily copy of {{ $labels.keyspace }} is {{ $value | humanize }} hours old; read the archiver's log"
+      # Without the job "memdi-standby", the next two never fire. The command reports a lag whenever it is up.
+      - alert: MemdiStandbyDown
+        expr: up{job="memdi-standby"} == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} reports no lag; start memdi standby, or remove this target after a promotion"
+      - alert: MemdiStandbyBehind
+        expr: memdi_standby_lag_seconds > 60
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "The standby of {{ $labels.keyspace }} is {{ $value | humanizeDuration }} behind its archive; read the log of memdi standby"

@@ -30,7 +30,7 @@ config: ""
 # Further variables of the nodes, such as JDK_JAVA_OPTIONS, as in a container's "env".
 env: []
 
-# These four are only for the nodes. The archive and the backups have their own.
+# These four are only for the nodes. The archive, the standby and the backups have their own.
 podAnnotations: {}
 affinity: {}
 extraVolumes: []
@@ -102,7 +102,7 @@ archive:
   serviceAccountName: ""
   # A Secret with the key "ca.crt", if a private CA has issued the certificate of your S3.
   s3CaSecretName: ""
-  # A user with the role operator is enough. Its Secret has the key "secret". Empty: that of admin.
+  # An operator is enough, but only an admin stores the users. Its Secret has the key "secret". Empty: that of admin.
   user: admin
   secretName: ""
   resources:
@@ -110,6 +110,24 @@ archive:
       cpu: 250m
     limits:
       memory: 1536Mi
+  podAnnotations: {}
+  affinity: {}
+  extraVolumes: []
+  extraVolumeMounts: []
+
+# Makes this cluster a standby of another one: see docs/sites.md. Disable it after a promotion.
+standby:
+  enabled: false
+  # The other cluster's archive.target.
+  source: ""
+  # As for the archive. An empty envSecretName is RELEASE-standby. The user must be an admin.
+  envSecretName: ""
+  serviceAccountName: ""
+  s3CaSecretName: ""
+  user: admin
+  secretName: ""
+  # The pod holds a copy of all keys: in its heap, which gets half of the limit, or in an emptyDir.
+  resources: {requests: {cpu: 250m}, limits: {memory: 2Gi}}
   podAnnotations: {}
   affinity: {}
   extraVolumes: []

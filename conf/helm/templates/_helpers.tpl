@@ -84,11 +84,11 @@ securityContext:
 {{- end }}
 {{- end }}
 
-{{- /* The next three take the root, and the values of the archive or of the backups. */}}
+{{- /* The next three take the root, and the values of the archive, the standby or the backups. */}}
 {{- define "memdi.clientEnv" }}
 {{- $root := index . 0 }}
 {{- $own := index . 1 -}}
-# A user with the role operator is enough.
+# An operator can make archives and backups, but without the users. A standby needs an admin.
 {{ include "memdi.signIn" (list $root (print (include "memdi.name" $root) "-client") $own.user $own.secretName) }}
 {{- if $own.s3CaSecretName }}
 - name: AWS_CA_BUNDLE

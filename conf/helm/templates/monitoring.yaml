@@ -34,22 +34,24 @@ spec:
         # A pod keeps its name, but not its address.
         - targetLabel: instance
           sourceLabels: [__meta_kubernetes_pod_name]
-{{- if .Values.archive.enabled }}
+{{- range $job := list "archive" "standby" }}
+{{- if (get $.Values $job).enabled }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  name: {{ $name }}-archive
+  name: {{ $name }}-{{ $job }}
   labels: {{ $labels }}
 spec:
   selector:
     matchLabels:
-      app: {{ $name }}-archive
+      app: {{ $name }}-{{ $job }}
   podMetricsEndpoints:
     - port: metrics
       relabelings:
         - targetLabel: job
-          replacement: memdi-archive
+          replacement: memdi-{{ $job }}
+{{- end }}
 {{- end }}
 {{- if .Values.monitoring.alerts }}
 ---
@@ -60,10 +62,10 @@ metadata:
   labels: {{ $labels }}
 spec:
   {{- .Files.Get "prometheus-alerts.yml" | nindent 2 }}
-{{- if or .Values.archive.enabled .Values.backup.enabled }}
+{{- if or .Values.archive.enabled .Values.standby.enabled .Values.backup.enabled }}
 {{- $namespace := printf "namespace=%q" .Release.Namespace }}
 ---
-# These alerts hold only where the archiver or the backup job is meant to run.
+# These alerts hold only where the archiver, the standby or the backup job is meant to run.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -81,6 +83,14 @@ spec:
           labels: { severity: critical }
           annotations:
             summary: "{{ $name }}-archive has no running pod; new writes have no backup"
+        {{- end }}
+        {{- if .Values.standby.enabled }}
+        - alert: MemdiStandbyMissing
+          expr: absent(up{job="memdi-standby", {{ $namespace }}, pod=~"{{ $name }}-standby-.+"})
+          for: 5m
+          labels: { severity: critical }
+          annotations:
+            summary: "{{ $name }}-standby has no running pod; the standby gets no new writes"
         {{- end }}
         {{- if .Values.backup.enabled }}
         {{- $job := printf "{%s, cronjob=\"%s-backup\"}" $namespace $name }}

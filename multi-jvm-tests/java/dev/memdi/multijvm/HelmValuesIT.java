@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,7 +29,8 @@ class HelmValuesIT {
   private static final String CHART = "conf/helm";
   private static final String TEMPLATE = "helm template shop -n prod --kube-version 1.34.0 ";
   private static final String JOBS =
-      " --set archive.enabled=true,archive.target=s3://b/a,backup.enabled=true,monitoring.enabled=true";
+      " --set archive.enabled=true,archive.target=s3://b/a,backup.enabled=true,monitoring.enabled=true"
+          + ",standby.enabled=true,standby.source=s3://b/other";
   private static final String NODE = "/spec/template/spec/containers/0";
 
   @TempDir private Path folder;
@@ -135,6 +138,7 @@ class HelmValuesIT {
         Map.of(
             "nodes", objects.get("StatefulSet/shop").at("/spec/template"),
             "archive", objects.get("Deployment/shop-archive").at("/spec/template"),
+            "standby", objects.get("Deployment/shop-standby").at("/spec/template"),
             "backup", objects.get("CronJob/shop-backup").at("/spec/jobTemplate/spec/template"));
 
     pods.forEach((team, pod) -> {
@@ -159,6 +163,44 @@ class HelmValuesIT {
         .endsWith("s3://backups/daily");
     assertThat(objects).doesNotContainKey("PersistentVolumeClaim/shop-backups");
     assertThat(run(TEMPLATE + CHART + " --set archive.keep=6m", 1)).contains("keep");
+  }
+
+  /** A script stands in for the command, and exits with the code that it is given. */
+  @Test
+  void standbyPodEndsAfterAFailureAndIdlesAfterAPromotion() throws Exception {
+    Map<String, JsonNode> objects = render(CHART + JOBS);
+    JsonNode container = objects.get("Deployment/shop-standby").at(NODE);
+    List<String> command = new ArrayList<>();
+    List.of("command", "args")
+        .forEach(it -> container.get(it).forEach(w -> command.add(w.asText())));
+    Files.createDirectory(folder.resolve("conf"));
+    Path script = write("conf/container-start", "#!/bin/sh\necho \"$@\"\nexit $CODE\n");
+    assertThat(script.toFile().setExecutable(true)).isTrue();
+    ProcessBuilder pod = new ProcessBuilder(command).directory(folder.toFile());
+
+    pod.environment().put("CODE", "1");
+    assertThat(pod.start().waitFor()).isOne();
+
+    pod.environment().put("CODE", "0");
+    Process promoted = pod.start();
+    try {
+      assertThat(promoted.inputReader().readLine())
+          .isEqualTo("standby s3://b/other --metrics 0.0.0.0:9382");
+      Await.that(
+          "the pod idles",
+          () ->
+              promoted
+                  .descendants()
+                  .anyMatch(it -> it.info().command().orElse("").endsWith("sleep")));
+    } finally {
+      List<ProcessHandle> children = promoted.descendants().toList();
+      promoted.toHandle().destroy();
+      promoted.waitFor();
+      children.forEach(ProcessHandle::destroy);
+    }
+    assertThat(promoted.exitValue()).isEqualTo(143);
+    assertThat(objects.get("PodMonitor/shop-standby").toString()).contains("memdi-standby");
+    assertThat(run(TEMPLATE + CHART + " --set standby.enabled=true", 1)).contains("source");
   }
 
   /** A secret that the chart generated would change whenever Argo CD renders it. */
@@ -228,7 +270,7 @@ class HelmValuesIT {
   }
 
   @Test
-  void missingArchiverAndFailedBackupRaiseAlerts() throws Exception {
+  void missingPodsAndFailedBackupRaiseAlerts() throws Exception {
     assertThat(render(CHART + " --set monitoring.enabled=true"))
         .doesNotContainKey("PrometheusRule/shop-backups");
     write("rules.yml", render(CHART + JOBS).get("PrometheusRule/shop-backups").path("spec"));
@@ -242,6 +284,8 @@ class HelmValuesIT {
                 values: 1+0x100 stale
               - series: up{job="memdi-archive", namespace="prod", pod="other-archive-7d9-x"}
                 values: 1+0x300
+              - series: up{job="memdi-standby", namespace="prod", pod="shop-standby-7d9-x"}
+                values: 1+0x200 stale
               - series: kube_cronjob_status_last_schedule_time{namespace="prod", cronjob="shop-backup"}
                 values: 0+0x99 6000+0x200
               - series: kube_cronjob_status_last_successful_time{namespace="prod", cronjob="shop-backup"}
@@ -256,10 +300,12 @@ class HelmValuesIT {
         """;
     String archiver = "{labels: '{alertname=\"MemdiArchiverMissing\"}', value: 1}";
     String backup = "{labels: '{alertname=\"MemdiBackupFailed\"}', value: 1}";
+    String standby = "{labels: '{alertname=\"MemdiStandbyMissing\"}', value: 1}";
     String expected =
         firing.formatted(90, "")
             + firing.formatted(120, archiver)
-            + firing.formatted(180, archiver + ", " + backup);
+            + firing.formatted(180, archiver + ", " + backup)
+            + firing.formatted(220, archiver + ", " + backup + ", " + standby);
 
     run("promtool test rules " + write("test.yml", test + expected), 0);
   }

@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.MatchResult;
@@ -61,6 +62,7 @@ class MonitoringIT {
       Pattern.compile("\\b(?:up\\b|(?:memdi|jvm|process|system)_\\w+)(?:\\{[^}]*})?");
   private static final Pattern LABEL = Pattern.compile("\\{\\{ ?(?:\\$labels\\.)?(\\w+) ?}}");
   private static final String ARCHIVER_ADDRESS = "127.0.0.1:9381";
+  private static final String STANDBY_ADDRESS = "127.0.0.1:9382";
   private static final List<String> LINKS = List.of("memdi.jar", "lib", "memdi.aot", "conf");
 
   private static final int http = Ports.free();
@@ -71,6 +73,7 @@ class MonitoringIT {
 
   private final int prometheus = Ports.free();
   private final int archiver = Ports.free();
+  private final int standby = Ports.free();
 
   /** The node has TLS, an engine and a leaderless keyspace, since some metrics need these. */
   @BeforeAll
@@ -218,50 +221,85 @@ class MonitoringIT {
 
   @Test
   void prometheusAnswersEachQueryOfTheDashboardAndTheAlerts() throws Exception {
-    Process service = startArchiveService();
+    int earlier = processes.size();
     try {
+      int far = startSecondCluster();
+      startService("archive", http, "ARCHIVE_TARGET", ARCHIVER_ADDRESS, archiver);
       startPrometheus();
       Await.until(
           "each keyspace is archived",
           () -> {
-            String log = Files.readString(folder.resolve("archiver.out"));
+            String log = Files.readString(folder.resolve("archive.out"));
             return Await.unless(
                 log.lines().filter(line -> line.contains(": stored a ")).count() >= 3
                     && query("memdi_archive_age_seconds").size() == 3,
-                log + Files.readString(folder.resolve("archiver.log")));
+                log + Files.readString(folder.resolve("archive.log")));
           });
+      startService("standby", far, "STANDBY_ARCHIVE", STANDBY_ADDRESS, standby);
+      Await.until(
+          "both keyspaces with leaders are followed",
+          () ->
+              Await.unless(
+                  query("memdi_standby_lag_seconds < 60").size() == 2,
+                  Files.readString(folder.resolve("standby.out"))
+                      + Files.readString(folder.resolve("standby.log"))));
       assertEachQueryIsAnswered();
     } finally {
-      service.destroyForcibly().waitFor();
+      for (Process process : processes.subList(earlier, processes.size())) {
+        process.destroyForcibly().waitFor();
+      }
     }
   }
 
-  /** Runs the unit's command with its variables, and with those of an environment file. */
-  private Process startArchiveService() throws IOException {
-    String unit = Files.readString(Path.of("conf/memdi-archive.service"));
+  /** Returns its HTTP port. */
+  private static int startSecondCluster() throws IOException {
+    int port = Ports.free();
+    Files.writeString(
+        folder.resolve("far.conf"),
+        """
+        memdi.node { data = far, http.port = %d }
+        memdi.cluster { port = %d, expect = 1, replicas = 1 }
+        memdi.access { file = far-users.conf, create-admin = on }
+        """
+            .formatted(port, Ports.free()));
+    String node = "exec conf/container-start node --config far.conf --stop-with-parent";
+    start("far", Map.of("MEMDI_ADMIN_SECRET", SECRET), "sh", "-c", node);
+    Await.until(
+        "the second cluster is ready",
+        () ->
+            Await.unless(
+                send("GET", port, "/health/ready").statusCode() == 200,
+                Files.readString(folder.resolve("far.log"))));
+    return port;
+  }
+
+  /** Runs a unit's command with its variables, and with those of an environment file. */
+  private static void startService(
+      String name, int node, String archiveVariable, String usualMetrics, int metrics)
+      throws IOException {
+    String unit = Files.readString(Path.of("conf/memdi-" + name + ".service"));
     Map<String, String> environment = new HashMap<>();
     Pattern.compile("(?m)^Environment=(\\w+)=(.*)$")
         .matcher(unit)
         .results()
         .forEach(found -> environment.put(found.group(1), found.group(2)));
-    assertThat(environment.put("ARCHIVE_METRICS", "127.0.0.1:" + archiver))
-        .isEqualTo(ARCHIVER_ADDRESS);
+    assertThat(environment.put(name.toUpperCase(Locale.ROOT) + "_METRICS", "127.0.0.1:" + metrics))
+        .isEqualTo(usualMetrics);
     environment.putAll(
         Map.of(
             "MEMDI_URL",
-            "http://127.0.0.1:" + http,
+            "http://127.0.0.1:" + node,
             "MEMDI_USER",
             "admin",
             "MEMDI_SECRET",
             SECRET,
-            "ARCHIVE_TARGET",
+            archiveVariable,
             "archived",
             "TMPDIR",
             folder.toString()));
     Matcher command = Pattern.compile("(?m)^ExecStart=/usr/bin/memdi (.*)$").matcher(unit);
     assertThat(command.find()).isTrue();
-    return start(
-        "archiver", environment, "sh", "-c", "exec conf/container-start " + command.group(1));
+    start(name, environment, "sh", "-c", "exec conf/container-start " + command.group(1));
   }
 
   private void assertEachQueryIsAnswered() throws Exception {
@@ -324,6 +362,7 @@ class MonitoringIT {
         Files.readString(Path.of("conf/prometheus.yml"))
             .replaceAll("#(?=[\\w-])", "")
             .replace(ARCHIVER_ADDRESS, "127.0.0.1:" + archiver)
+            .replace(STANDBY_ADDRESS, "127.0.0.1:" + standby)
             .replace("username: prometheus", "username: admin")
             .replace("15s", "1s")
             .replaceFirst("targets: .*", "targets: [\"127.0.0.1:" + http + "\"]"));

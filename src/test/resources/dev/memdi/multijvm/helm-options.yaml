@@ -18,6 +18,14 @@ archive:
   affinity: *affinity
   extraVolumes: *volumes
   extraVolumeMounts: *mounts
+standby:
+  enabled: true
+  source: s3://backups/other
+  s3CaSecretName: private-ca
+  podAnnotations: {team: standby}
+  affinity: *affinity
+  extraVolumes: *volumes
+  extraVolumeMounts: *mounts
 backup:
   target: s3://backups/daily/
   serviceAccountName: backups
