@@ -1038,6 +1038,35 @@ paths:
         '504': {$ref: '#/components/responses/unknown'}
         '507': {$ref: '#/components/responses/full'}
 
+  /present:
+    post:
+      operationId: presentKeys
+      tags: [many]
+      summary: Find out which keys of a backup exist
+      description: For memdi restore. The body is a page of a backup, with at most 4,096 keys.
+      parameters:
+        - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
+        - $ref: '#/components/parameters/read'
+        - $ref: '#/components/parameters/timeout'
+      requestBody:
+        required: true
+        content:
+          application/octet-stream:
+            schema: {}
+      responses:
+        '200':
+          description: One byte for each key, which is 1 if the key exists, and otherwise 0
+          content:
+            application/octet-stream:
+              schema: {}
+        '400': {$ref: '#/components/responses/invalid'}
+        '408': {$ref: '#/components/responses/bodyTimeout'}
+        '413': {$ref: '#/components/responses/tooLarge'}
+        '415': {$ref: '#/components/responses/unsupportedEncoding'}
+        '429': {$ref: '#/components/responses/busy'}
+        '503': {$ref: '#/components/responses/unavailable'}
+
   /import:
     get:
       operationId: importLimits
@@ -1063,8 +1092,9 @@ paths:
       tags: [many]
       summary: Execute the writes of an import
       description: >
-        For memdi import. The body has at most one write for each shard, in the binary format of the
-        nodes. It needs a keyspace with leaders. Programs use /command and /batch.
+        For memdi import, memdi restore --only-missing and memdi standby. The body has writes that run at
+        the same time, in the binary format of the nodes. It needs a keyspace with leaders. A standby takes
+        only requests with the header Memdi-Standby, which needs `operate`. Programs use /command and /batch.
       parameters:
         - $ref: '#/components/parameters/keyspace'
         - $ref: '#/components/parameters/databases'
@@ -1460,6 +1490,36 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Settings'}
+        '400': {$ref: '#/components/responses/invalid'}
+        '503': {$ref: '#/components/responses/unavailable'}
+
+  /cluster/setup:
+    get:
+      operationId: setup
+      tags: [cluster]
+      summary: Read the settings, quotas and users that backups and archives store
+      parameters:
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: What operators have changed while the cluster ran
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [cluster, closed, settings, quotas]
+                properties:
+                  cluster: {type: string, description: Its ID; empty if that is unknown}
+                  closed: {type: boolean, description: Whether a client must authenticate to read keys}
+                  settings: {type: object, additionalProperties: {type: string}}
+                  quotas:
+                    type: object
+                    description: The limits of each keyspace, as in /cluster/keyspaces
+                    additionalProperties: {type: object}
+                  users:
+                    type: [object, "null"]
+                    description: The rules of each user, with the hashes, if the caller has `manage`. It lacks those of a user file
+                    additionalProperties: {type: array, items: {type: string}}
         '400': {$ref: '#/components/responses/invalid'}
         '503': {$ref: '#/components/responses/unavailable'}
 
@@ -2706,6 +2766,7 @@ components:
             - urn:memdi:ack-unavailable
             - urn:memdi:needs-leader
             - urn:memdi:frozen
+            - urn:memdi:standby
             - urn:memdi:busy
             - urn:memdi:full
             - urn:memdi:disk-full
@@ -3113,7 +3174,7 @@ components:
               engine: {type: string, description: The storage engine on this node; missing for memory}
               eviction: {type: string, description: "The eviction policy, such as allkeys-lru; missing for noeviction, unless that was set at run time"}
               redeliver: {type: string, enum: ["on", "off"], description: "Missing for a leaderless keyspace"}
-              state: {type: string, enum: [frozen, partly-frozen, paused, writes-paused], description: "Missing if it serves all requests, or if no replica answers"}
+              state: {type: string, enum: [frozen, partly-frozen, paused, writes-paused, standby], description: "Missing if it serves all requests, or if no replica answers"}
               onMajorityLoss: {type: string, enum: [wait, continue]}
               ack: {type: string, enum: [one, leader, quorum, disk, all], description: The default for requests}
               read: {type: string, enum: [linearizable, local, one, quorum, all], description: The default for requests}
