@@ -1370,6 +1370,46 @@ paths:
         '409': {$ref: '#/components/responses/impossible'}
         '504': {$ref: '#/components/responses/unknown'}
 
+  /cluster/erasure:
+    get:
+      operationId: erasure
+      tags: [cluster]
+      summary: The latest erasure
+      parameters:
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: Its state, with each node's progress or problem
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [message]
+                properties:
+                  message: {type: string, enum: [none, running, done, failed]}
+                  obstacles: {type: array, items: {type: string}}
+        '400': {$ref: '#/components/responses/invalid'}
+        '503': {$ref: '#/components/responses/unavailable'}
+    post:
+      operationId: erase
+      tags: [cluster]
+      summary: Erase deleted values from all nodes' files
+      parameters:
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '202':
+          description: The erasure has begun
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [message]
+                properties:
+                  message: {type: string}
+        '400': {$ref: '#/components/responses/invalid'}
+        '409': {$ref: '#/components/responses/impossible'}
+        '504': {$ref: '#/components/responses/unknown'}
+
   /cluster/catalog:
     get:
       operationId: catalog

@@ -207,6 +207,7 @@ public final class Main implements Runnable {
             .addSubcommand(new SettingCommands.Show())
             .addSubcommand(new KeyspaceCommand())
             .addSubcommand(new CatalogCommand())
+            .addSubcommand(new MembershipCommands.Compact())
             .addSubcommand(new BackupCommand())
             .addSubcommand(new ArchiveCommand())
             .addSubcommand(new RestoreCommand())
@@ -232,7 +233,7 @@ public final class Main implements Runnable {
     new HelpGroups()
         .add("Start and use", List.of("local", "node", "cli", "registry"))
         .add("Inspect", List.of("status", "top", "nodes", "shards", "moves", "operations", "log"))
-        .add("Configure", List.of("settings", "set", "keyspace", "user", "certs"))
+        .add("Configure", List.of("settings", "set", "keyspace", "compact", "user", "certs"))
         .add("Manage nodes", List.of("stop", "drain", "remove", "primary", "lead", "move"))
         .add(
             "Back up and recover",

@@ -23,7 +23,7 @@ record CommandRules(List<String> rules, List<RuledCommand> table) {
       Set.of(
           """
           @array arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems
-          arlen armget armset arnext arop arring arscan arseek arset asking bgrewriteaof
+          arlen armget armset arnext arop arring arscan arseek arset asking
           cluster|addslots cluster|addslotsrange cluster|bumpepoch cluster|count-failure-reports
           cluster|delslots cluster|delslotsrange cluster|failover cluster|flushslots
           cluster|forget cluster|links cluster|meet cluster|migration cluster|myshardid

@@ -138,6 +138,7 @@ public final class GuardedAdministration implements ClusterAdministration {
           AdminCommand.ThawKeyspace _,
           AdminCommand.PauseClients _,
           AdminCommand.UnpauseClients _,
+          AdminCommand.EraseDeletedData _,
           AdminCommand.RebuildCatalog _ ->
           Verb.OPERATE;
     };

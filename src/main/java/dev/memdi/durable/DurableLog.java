@@ -103,7 +103,7 @@ public final class DurableLog<E, S>
   public record Read<E>(long latest, long count, Consumer<List<E>> reader) implements Command<E> {}
 
   /** Writes the only event of an empty log again, if it retains old segments of the journal. */
-  record Refresh<E>() implements Command<E> {}
+  public record Refresh<E>() implements Command<E> {}
 
   /** The reply to the command with that ticket. */
   public sealed interface Reply {

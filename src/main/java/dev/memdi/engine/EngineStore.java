@@ -43,6 +43,11 @@ public interface EngineStore extends EngineReader, AutoCloseable {
   /** Makes all earlier writes durable: after a crash, each key has this value or a later one. */
   void sync();
 
+  /** Removes deleted and overwritten values from all files, beside reads and writes, or throws. */
+  default void erase() {
+    throw EngineException.failure("its storage engine can't erase deleted values", null);
+  }
+
   View view();
 
   /** The approximate size on disk. It never waits for the disk, and never fails. */

@@ -37,6 +37,7 @@ import dev.memdi.leaderless.replication.WriteFanOut;
 import dev.memdi.leaderless.request.Coordinator;
 import dev.memdi.leaderless.request.OpenRequests;
 import dev.memdi.memory.MemoryAccount;
+import dev.memdi.table.layered.ReplicaStores;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -87,6 +88,10 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
 
   /** The keyspace was dropped: the partition frees its data, and stops. */
   public record Drop() implements Local {}
+
+  /** Spreads the writes and expiries up to a time, and may then save. Repeat it until answered. */
+  public record Erase(long begun, boolean saves, Consumer<Optional<ReplicaStores>> then)
+      implements Local {}
 
   record Expire() implements Local {}
 
@@ -300,6 +305,12 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
       case Expire _ -> {
         if (!replica.isCongested() && operations.expiry().expire(EXPIRED_AT_ONCE)) {
           getContext().getSelf().tell(new Expire());
+        }
+      }
+      case Erase(long begun, boolean saves, var then) -> {
+        getContext().getSelf().tell(new Expire());
+        if (parts.table().nextDeadline() > begun && replica.erase(begun, saves)) {
+          then.accept(replica.log().flatMap(log -> log.storage().engine()).map(it -> it.stores()));
         }
       }
       case Resume(Runnable code) -> code.run();

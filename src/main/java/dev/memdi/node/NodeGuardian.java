@@ -133,6 +133,8 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   record CatalogEvent(CatalogReplica.Event event) implements Command {}
 
+  record Erase(Erasure run) implements Command {}
+
   /** Requests the actors that serve this node's clients. */
   public record DescribeSessions(ActorRef<Sessions> replyTo) implements Command {}
 
@@ -155,11 +157,11 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private final ActorRef<Administrator.Command> administrator;
   private final ClusterChannels channels;
   private final LeaderDirectory leaders;
-  private final Consumer<ClusterView> limits;
   private final WithoutDataCheck withoutData;
 
   private final Optional<MissingShardRecords> missingRecords;
   private final PeerKeyspaces peerKeyspaces;
+  private final NodeParts parts;
   private ClusterView view = ClusterView.EMPTY;
   private LeaderPreference preference = LeaderPreference.SPREAD;
   private LeaderPreference catalogPreference = LeaderPreference.SPREAD;
@@ -175,7 +177,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private NodeGuardian(ActorContext<Command> context, NodeParts parts) {
     super(context);
-    this.limits = parts::limitsFollow;
+    this.parts = parts;
     this.withoutData =
         new WithoutDataCheck(
             parts.self().id().name(),
@@ -198,6 +200,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     boolean redirects = parts.settings().node().resp().redirect();
     channels = new ClusterChannels(peers, !redirects);
     peers.serve(PeerNote.Topic.CHANNELS, channels);
+    var erasure = Erasure.serve(peers, context);
     context.spawn(PeerReceiver.create(peers), PeerReceiver.NAME);
     ShardSpawner spawner = new ShardSpawner(context, parts, sender, channels);
     leaderless = new LeaderlessPartitions(context, parts, sender);
@@ -220,6 +223,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
                         leaders.primary(),
                         peers,
                         changed -> context.getSelf().tell(new PreferenceChanged(changed))),
+                    erasure,
                     cached -> context.getSelf().tell(new QuotasChanged(cached.quotas()))))
             : Optional.empty();
     peerKeyspaces =
@@ -328,9 +332,17 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
           leaderless.catalogChanged(followed.catalog());
         }
       }
+      case Erase(Erasure run) -> erase(run);
       case DescribeSessions describe -> describe.replyTo().tell(sessions());
     }
     return this;
+  }
+
+  private void erase(Erasure run) {
+    var shards = keyspaces.shards().toList();
+    var steps = new NodeErasure(parts, getContext(), shards, replicas(), leaderless.partitions());
+    ClusterCatalog known = catalog.map(it -> it.cached().get()).orElse(ClusterCatalog.NONE);
+    Thread.ofPlatform().daemon().name("memdi-erasure").start(() -> run.run(known, steps));
   }
 
   private void show(ClusterView changed) {
@@ -339,7 +351,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     leaders.viewChanged(view);
     catalog.ifPresent(present -> present.viewChanged(view));
     tellSessions(); // before an edge can plan for a higher feature level
-    limits.accept(view);
+    parts.limitsFollow(view);
     leaderless.viewChanged(view);
     administrator.tell(new Administrator.ViewChanged(view));
     channels.peers().viewChanged(view);

@@ -138,7 +138,7 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
       case ShardReplica.Drop drop -> {
         return DroppedReplica.begin(replica);
       }
-      case ShardReplica.Settle settle -> replicator.tell(settle);
+      case Replicator.Forwarded other -> replicator.tell(other);
       case ShardReplica.Dismiss dismiss
           when dismiss.lineage() != created.initialVoters().lineage() -> {
         if (rollback.isPossible()) {

@@ -166,6 +166,11 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
         wake(); // the leader does not know that it is blank
         yield this;
       }
+      case ShardReplica.Erase erase -> {
+        log.ifPresent(present -> present.tell(new DurableLog.Refresh<>()));
+        erase.whenDone().accept(replica.environment.stores());
+        yield this;
+      }
       case ShardReplica.AtAnyTime asked -> replica.holdsNothing(asked);
       // meant for an earlier stage, or for a member
       case ShardReplica.OfRecovery _, ShardReplica.Established _, ShardReplica.Discard _ -> this;

@@ -35,6 +35,7 @@ final class Compaction {
 
   private long lastLarge; // the index of the last committed large entry
   private long lastAsked; // a snapshot in flight to followers may delay the compaction
+  long dropsUpTo; // however short the log is
   private boolean isPinned; // by such a snapshot
 
   /** {@code share} is the size that the log may have in memory. */
@@ -86,6 +87,7 @@ final class Compaction {
     if (large && middle <= log.baseIndex() && lastLarge <= passedToStore && log.bytes() > 2 * max) {
       middle = lastLarge; // the last entry, which an idle shard would keep for good
     }
+    middle = dropsUpTo <= passedToStore ? Math.max(middle, dropsUpTo) : middle;
     if (middle <= log.baseIndex() || middle == lastAsked) {
       return Optional.empty();
     }

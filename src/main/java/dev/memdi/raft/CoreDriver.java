@@ -82,6 +82,7 @@ final class CoreDriver {
   private final ReplicaBudget budget;
   private final long recoveredBytes; // the heap of the table in the snapshot on disk
   private long historyBytes;
+  private long erasesTo; // the end of an entry
   private long inTransitAfter = Long.MAX_VALUE; // large entries are on their way to a member
   private Optional<ShardSnapshot> installed = Optional.empty(); // by the current step
   private boolean established;
@@ -494,6 +495,20 @@ final class CoreDriver {
       execute(new Effect.TakeSnapshot());
     }
     turns.claim(core, takesTurns ? writer.claim(limits) : SaveClaim.State.IDLE);
+  }
+
+  /** The log in memory must lose the entries too, or a new member would store them again. */
+  void erase(ShardReplica.Erase erase) {
+    if (erasesTo < erase.index() && applied() >= erase.index()) {
+      erasesTo = applied();
+      environment.stores().ifPresent(_ -> actors.store().tell(new Store.RenewIndexes()));
+    }
+    boolean isSaved = erasesTo >= erase.index() && log.isPresent() && log.get().saveUpTo(erasesTo);
+    compaction.dropsUpTo = isSaved ? erasesTo : 0;
+    compact();
+    if (log.isEmpty() || (isSaved && core.log().baseIndex() >= erase.index())) {
+      erase.whenDone().accept(environment.stores());
+    }
   }
 
   private void reviewTurn() {

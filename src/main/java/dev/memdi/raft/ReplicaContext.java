@@ -236,7 +236,7 @@ final class ReplicaContext {
         read.replyTo().tell(new Changes(shard, read.from(), 0, false, List.of()));
         yield Behaviors.same();
       }
-      case ShardReplica.AwaitKeys _ -> Behaviors.same(); // its sender retries it
+      case ShardReplica.AwaitKeys _, ShardReplica.Erase _ -> Behaviors.same(); // they are retried
       case ShardReplica.StepAside aside -> Behaviors.stopped();
       case ShardReplica.Drop drop -> DroppedReplica.begin(this);
       case ShardReplica.Settle settle -> {

@@ -8,6 +8,7 @@ import dev.memdi.api.codec.NumberedRead;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.journal.RetainedSegments;
+import dev.memdi.raft.ShardReplica.Erase;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.RaftCore;
@@ -106,7 +107,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
 
   /** Commands to the whole replica, which its supervisor passes on. */
   sealed interface Forwarded extends Command
-      permits ShardReplica.ViewChanged, ShardReplica.StepAside, ShardReplica.Settle {}
+      permits ShardReplica.ViewChanged, ShardReplica.StepAside, ShardReplica.Settle, Erase {}
 
   /** A command of the store itself, such as an expiry. Dropped if this replica does not lead. */
   record Propose(Burst burst) implements Command {}
@@ -333,6 +334,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
       case ShardReplica.ViewChanged m -> viewChanged(m);
       case TransferLeadership m -> maintenance.transferLeadership(m.target());
       case ShardReplica.StepAside m -> maintenance.stepAside();
+      case Erase m -> driver.erase(m);
       case BlankSeen m -> plan.blankSeen(m.node());
       case AskedIfNeeded m -> maintenance.askedIfNeeded(m.node());
       case DescribeCandidate m -> maintenance.describeCandidate();

@@ -18,6 +18,7 @@ import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.Store;
+import dev.memdi.table.layered.ReplicaStores;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -112,6 +113,10 @@ public final class ShardReplica {
    * everything acknowledged durable.
    */
   public record Settle(ActorRef<Settled> replyTo) implements AtAnyTime, Replicator.Forwarded {}
+
+  /** Replaces the entries up to an index by a snapshot. Repeat it until it is answered. */
+  public record Erase(long index, Consumer<Optional<ReplicaStores>> whenDone)
+      implements AtAnyTime, Replicator.Forwarded {}
 
   /** The replica of that shard on this node has nothing left to do. */
   public record Settled(int shard) {}

@@ -62,9 +62,7 @@ final class ScriptCommands {
 
   /** Redis forbids these in scripts, and memdi has no row for them. */
   private static final Set<String> FORBIDDEN_IN_REDIS =
-      Set.of(
-          "bgrewriteaof debug failover module psync replconf replicaof shutdown slaveof sync"
-              .split(" "));
+      Set.of("debug failover module psync replconf replicaof shutdown slaveof sync".split(" "));
 
   /** The very objects by which {@link DataCommands} finds its rows, so no lookup compares bytes. */
   private static final Map<String, Bytes> NAMES =

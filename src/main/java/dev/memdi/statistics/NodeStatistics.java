@@ -2,6 +2,7 @@ package dev.memdi.statistics;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
+import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Latencies;
 import dev.memdi.routing.Router;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
@@ -74,6 +76,9 @@ public final class NodeStatistics implements Extension {
         public void countCalls(String command, int calls, int rejected, int failed) {}
       };
   private volatile Optional<InfoSource> info = Optional.empty();
+
+  /** The latest erasure: none, running, done or failed, with the nodes' progress or problems. */
+  public volatile Supplier<Verdict.Accepted> erasure = () -> new Verdict.Accepted("none");
 
   /** Answers {@code INFO} for the scripts that this node runs. */
   public interface InfoSource {

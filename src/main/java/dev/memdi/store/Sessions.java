@@ -29,6 +29,7 @@ final class Sessions {
     private final OutcomeWindow kept = new OutcomeWindow();
     private final long openedAt; // shard time of the first command, or of the installed snapshot
     private long floor;
+    private long concealedTo = Long.MIN_VALUE;
     private long usedAt; // shard time of the last command, or of the installed snapshot
 
     private Session(long floor, long stampMillis) {
@@ -119,8 +120,15 @@ final class Sessions {
   /**
    * A large result is left out, since a snapshot would keep it alive and encode it in one piece.
    */
-  Outcome forSnapshot(OutcomeWindow kept, int index) {
-    return kept.sizeAt(index) > maxResultInSnapshot ? DROPPED : kept.outcomeAt(index);
+  Outcome forSnapshot(Session session, int index) {
+    boolean isLarge = session.kept.sizeAt(index) > maxResultInSnapshot;
+    boolean isConcealed = session.kept.sequenceAt(index) <= session.concealedTo;
+    return isLarge || isConcealed ? DROPPED : session.kept.outcomeAt(index);
+  }
+
+  /** Leaves the outcomes so far out of snapshots, since they may have deleted values. */
+  void concealOutcomes() {
+    open.values().forEach(session -> session.concealedTo = session.mark());
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.memdi.store;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
+import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -46,6 +47,10 @@ import java.util.function.Consumer;
  * they were skipped, replicas of different versions would silently diverge.
  */
 public final class StateMachine implements WaitedKeys.Source {
+  /** Keeps outcomes out of snapshots. Counts 0 if due keys or pops outlast the mark before. */
+  public static final Operation ERASURE_MARK =
+      Operation.Delete.of(Database.key(Database.SCRIPTS, Bytes.utf8("erasure")));
+
   private final int shard;
   private final StoreRules rules;
   private final Table table;
@@ -64,6 +69,8 @@ public final class StateMachine implements WaitedKeys.Source {
   private long unlockedStamp;
   private long evictions;
   private long evicted;
+  private long markedAt;
+  private List<Popped> marked = List.of();
 
   /** Receives the outcomes of an entry's commands. */
   public interface OutcomeListener {
@@ -247,6 +254,13 @@ public final class StateMachine implements WaitedKeys.Source {
       return ReshardingCodec.isMessage(message.message())
           ? resharding.apply(ReshardingCodec.readMessage(message.message()), room, index, stamp)
           : participant.apply(message, room, index, stamp, outcomes);
+    }
+    if (ERASURE_MARK.equals(client.write())) {
+      boolean waits = nextDeadline() <= markedAt || pops.all().stream().anyMatch(marked::contains);
+      markedAt = stamp;
+      marked = pops.all();
+      sessions.concealOutcomes();
+      return WriteTransaction.done(new Result.Counted(waits ? 0 : index));
     }
     List<Step> steps = Popped.stepsOf(client.write());
     PopReceipt receipt = PopReceipt.of(steps);
@@ -597,7 +611,7 @@ public final class StateMachine implements WaitedKeys.Source {
     rows.add(new ShardSnapshot.Session(incarnation, session.floor()));
     OutcomeWindow kept = session.kept();
     for (int i = 0; i < kept.size(); i++) {
-      rows.add(new ShardSnapshot.Kept(kept.sequenceAt(i), sessions.forSnapshot(kept, i)));
+      rows.add(new ShardSnapshot.Kept(kept.sequenceAt(i), sessions.forSnapshot(session, i)));
     }
   }
 }

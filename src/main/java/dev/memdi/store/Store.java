@@ -128,6 +128,8 @@ public final class Store extends AbstractBehavior<Store.Command> {
   /** Makes a leader follow its keyspace's eviction policy, and evict keys if that is due. */
   public record ReviewEviction() implements Command {}
 
+  public record RenewIndexes() implements Command {}
+
   record ExpiryTimer() implements Command {}
 
   record BusyTimer() implements Command {}
@@ -425,6 +427,10 @@ public final class Store extends AbstractBehavior<Store.Command> {
         reads.hurry();
       }
       case ReviewEviction() -> evictor.review();
+      case RenewIndexes() -> {
+        indexes.renew();
+        changed();
+      }
       case IndexTimer() -> feedIndexes(true);
       case ForIndexes(Runnable task) -> {
         task.run();

@@ -29,6 +29,7 @@ final class PekkoInternals {
           "cluster.transport.Relays",
           "durable.PluginRefs",
           "durable.SnapshotNote",
+          "durable.journal.EmbeddedJournal",
           "durable.journal.JournalWriter",
           "link.ReceiverNumbers",
           "link.RemotingReset",

@@ -34,6 +34,7 @@ public record Endpoint<T>(String method, String path, Class<T> response) {
   public static final Endpoint<SettingsJson> SETTINGS =
       get("/cluster/settings", SettingsJson.class);
   public static final Endpoint<SetupJson> SETUP = get("/cluster/setup", SetupJson.class);
+  public static final Endpoint<VerdictJson> ERASURE = get("/cluster/erasure", VerdictJson.class);
   public static final Endpoint<UsersJson> USERS = get("/cluster/users", UsersJson.class);
   public static final Endpoint<AccessJson> ACCESS = get("/access/me", AccessJson.class);
   public static final Endpoint<ImportLimitsJson> IMPORT_LIMITS =
@@ -42,6 +43,7 @@ public record Endpoint<T>(String method, String path, Class<T> response) {
   public static final Endpoint<VerdictJson> TRANSFER_LEADERSHIP =
       command("POST", "/cluster/shards/{n}/leader");
   public static final Endpoint<VerdictJson> CHANGE_PRIMARY = command("POST", "/cluster/primary");
+  public static final Endpoint<VerdictJson> ERASE = command("POST", "/cluster/erasure");
   public static final Endpoint<VerdictJson> MOVE_REPLICA = command("POST", "/cluster/moves");
   public static final Endpoint<VerdictJson> CANCEL_MOVE = command("DELETE", "/cluster/moves/{n}");
   public static final Endpoint<VerdictJson> REMOVE_NODE =

@@ -42,6 +42,7 @@ public sealed interface AdminCommand {
       case PauseClients c -> "pause-clients";
       case UnpauseClients c -> "unpause-clients";
       case RebuildCatalog c -> "rebuild-catalog";
+      case EraseDeletedData c -> "erase-deleted-data";
       case ChangeUser c -> "change-user";
       case RemoveUser c -> "remove-user";
     };
@@ -75,6 +76,7 @@ public sealed interface AdminCommand {
       case PauseClients c -> (c.readsToo() ? "all" : "writes") + " for " + c.millis() + " ms";
       case UnpauseClients c -> "";
       case RebuildCatalog c -> "";
+      case EraseDeletedData c -> "";
       case ChangeUser c -> c.name();
       case RemoveUser c -> c.name();
     };
@@ -218,6 +220,9 @@ public sealed interface AdminCommand {
    * stays as it is.
    */
   record RebuildCatalog() implements AdminCommand {}
+
+  /** Erases deleted and overwritten values from the files of all nodes, in the background. */
+  record EraseDeletedData() implements AdminCommand {}
 
   /**
    * Adds or changes a user of the cluster, and waits until all reachable nodes know it.

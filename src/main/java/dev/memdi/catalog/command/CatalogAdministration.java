@@ -55,6 +55,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -85,6 +86,7 @@ public final class CatalogAdministration implements ClusterAdministration {
       EngineSupport engines,
       Primary primary,
       ReshardingPlanner planner,
+      Supplier<CompletableFuture<Verdict>> erasure,
       Clock clock) {}
 
   private final NodeAdministration administration;
@@ -158,6 +160,7 @@ public final class CatalogAdministration implements ClusterAdministration {
       case AdminCommand.UnpauseClients() -> freezes().unpause();
       case AdminCommand.ChangeUser change -> users().change(change);
       case AdminCommand.RemoveUser(String name) -> users().remove(name);
+      case AdminCommand.EraseDeletedData() -> parts.erasure().get();
       case AdminCommand.RebuildCatalog() -> askGenerations(Generations.Rebuild::new);
       case AdminCommand.TransferLeadership(int shard, String node) ->
           administration.execute(new AdminCommand.TransferLeadership(resolve(shard), node));
@@ -176,6 +179,7 @@ public final class CatalogAdministration implements ClusterAdministration {
           AdminCommand.CancelResharding _,
           AdminCommand.FreezeKeyspace _,
           AdminCommand.ThawKeyspace _,
+          AdminCommand.EraseDeletedData _,
           AdminCommand.PauseClients _,
           AdminCommand.UnpauseClients _ ->
           true;

@@ -29,7 +29,8 @@ public record PeerNote(Topic topic, int kind, long number, Bytes name, Bytes bod
     OVERSIZED_INDEXES,
     AGGREGATE_CURSORS,
     ACCOUNTS,
-    HEALTH
+    HEALTH,
+    ERASURE
   }
 
   /** The publishers of larger messages pause while a queue is full. */

@@ -36,7 +36,8 @@ final class Appender {
   }
 
   boolean hasCapacityFor(long bytes) {
-    return active != null && active.hasCapacityFor(bytes);
+    long erased = catalog.get().erasesTo;
+    return active != null && active.hasCapacityFor(bytes) && active.segment().number() > erased;
   }
 
   /** Bytes that were confirmed but are not synced yet. */
@@ -51,6 +52,7 @@ final class Appender {
       case JournalRequest.Delete delete when refusal(delete) == null ->
           SegmentCatalog.stateBytes(delete.id());
       case JournalRequest.Drop drop -> catalog.get().carried(drop.segment());
+      case JournalRequest.Erase _ -> 1;
       default -> 0;
     };
   }

@@ -3,6 +3,7 @@ package dev.memdi.durable.journal;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import dev.memdi.config.Durations;
+import dev.memdi.durable.disk.SegmentName;
 import dev.memdi.durable.journal.JournalWriter.WriteGroup;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,8 +14,10 @@ import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.japi.pf.ReceiveBuilder;
 import org.apache.pekko.persistence.AtomicWrite;
+import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.Tagged;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
@@ -83,6 +86,12 @@ public final class EmbeddedJournal extends AsyncWriteJournal {
     reader = context().actorOf(JournalReader.props(writer, settings), "reader");
   }
 
+  /** Asks the journal and its logs to give up the segments up to that file. Repeat it. */
+  public static void erase(ActorSystem<?> system, String plugin, String last) {
+    ActorRef journal = Persistence.get(system).journalFor(plugin, system.settings().config());
+    journal.tell(new JournalRequest.Erase(SegmentName.number(last)), ActorRef.noSender());
+  }
+
   /** Whether the plugin with that ID is this one. */
   public static boolean isAt(String plugin, Config config) {
     String path = plugin + ".class";
@@ -147,6 +156,7 @@ public final class EmbeddedJournal extends AsyncWriteJournal {
   public PartialFunction<Object, BoxedUnit> receivePluginInternal() {
     return ReceiveBuilder.create()
         .matchEquals(Signal.SUBMIT, _ -> submitGathered())
+        .match(JournalRequest.Erase.class, this::submit)
         .match(Read.class, read -> read(read, sender()))
         .build()
         .onMessage();

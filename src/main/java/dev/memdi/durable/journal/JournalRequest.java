@@ -45,6 +45,9 @@ sealed interface JournalRequest {
   /** Deletes a segment without live events, after copying the states that only it holds. */
   record Drop(Segment segment) implements Change {}
 
+  /** Seals the segments up to that number, and drops each that has no live events. */
+  record Erase(long last) implements Change {}
+
   /** Replaces a segment's file by a compressed one; null if that could not be created. */
   record Swap(Segment segment, @Nullable Source packed) implements JournalRequest {}
 

@@ -112,6 +112,10 @@ final class JournalWriter extends AbstractActor {
     }
     try {
       segments().submit(request);
+      if (request instanceof JournalRequest.Erase(long last)) {
+        segments().catalog().erasesTo = last;
+        tellShares();
+      }
       if (!turnComes) {
         turnComes = true;
         getSelf().tell(Signal.TURN, getSelf());

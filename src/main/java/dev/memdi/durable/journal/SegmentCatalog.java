@@ -36,6 +36,7 @@ final class SegmentCatalog {
   private final TreeMap<Long, Segment> segments = new TreeMap<>();
   private final Map<String, IdState> states = new HashMap<>();
   private @Nullable Hole hole;
+  long erasesTo; // the segments up to it get no more records, and count as huge
 
   Collection<Segment> segments() {
     return segments.values();
@@ -217,10 +218,14 @@ final class SegmentCatalog {
         holding(id, state.deletedTo + 1, Long.MAX_VALUE).stream()
             .findFirst()
             .map(oldest -> segments.tailMap(oldest.number()).values())
-            .ifPresent(kept -> shares.put(id, kept.stream().mapToLong(Segment::dataEnd).sum())));
+            .ifPresent(kept -> shares.put(id, kept.stream().mapToLong(this::weight).sum())));
     int logs = Math.min(states.size(), shares.size() + MAX_EMPTY_LOGS);
     shares.replaceAll((_, held) -> held / logs);
     return shares;
+  }
+
+  private long weight(Segment segment) {
+    return segment.number() <= erasesTo ? 1L << 48 : segment.dataEnd();
   }
 
   /** The persistence ids whose state only this segment holds. */
@@ -242,7 +247,7 @@ final class SegmentCatalog {
     return segments().stream()
         .filter(segment -> segment.live() == null)
         .filter(this::isDead)
-        .filter(this::isWorthDropping)
+        .filter(segment -> segment.number() <= erasesTo || isWorthDropping(segment))
         .findFirst();
   }
 

@@ -153,6 +153,7 @@ final class SegmentedLog {
         yield false;
       }
       case JournalRequest.Force _,
+          JournalRequest.Erase _,
           JournalRequest.Highest _,
           JournalRequest.Plan _,
           JournalRequest.Swap _ ->
@@ -195,6 +196,7 @@ final class SegmentedLog {
           deleted = true;
           delete.answer().succeed(Done.done());
         }
+        case JournalRequest.Erase _ -> deleted = true;
         case JournalRequest.Drop drop -> remove(drop.segment());
         default -> {}
       }

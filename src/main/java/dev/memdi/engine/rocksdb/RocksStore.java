@@ -1,5 +1,6 @@
 package dev.memdi.engine.rocksdb;
 
+import dev.memdi.engine.EngineException;
 import dev.memdi.engine.EngineStore;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -7,7 +8,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.Env;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Logger;
@@ -136,6 +139,21 @@ final class RocksStore implements EngineStore {
   public void sync() {
     guard.run(this::flush);
     deleted.compactIfDue();
+  }
+
+  @Override
+  public void erase() {
+    List<Borrowed> views = List.copyOf(borrowed); // they keep old values
+    for (int tenths = 0; views.stream().anyMatch(borrowed::contains); tenths++) {
+      if (tenths == 600) {
+        throw EngineException.failure("a backup or a copy still reads " + path, null);
+      }
+      LockSupport.parkNanos(100_000_000);
+    }
+    try (var all = new CompactRangeOptions()) {
+      all.setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForce);
+      guard.run(() -> db.compactRange(db.getDefaultColumnFamily(), null, null, all));
+    }
   }
 
   @Override

@@ -39,6 +39,8 @@ public final class LocalReplica {
   private boolean awaited;
   private boolean isUpToDate;
   private long epoch;
+  private long erasure;
+  private DotSet toSpread = DotSet.NONE;
 
   /**
    * @param name of this node
@@ -148,6 +150,15 @@ public final class LocalReplica {
   /** Whether the partition knows something that may not be on disk. */
   public boolean hasUnsaved() {
     return log.isPresent() && log.get().isBehind();
+  }
+
+  /** Whether all replicas have what this one had at the first call, and any snapshot is saved. */
+  public boolean erase(long id, boolean saves) {
+    toSpread = id == erasure ? toSpread : state.versionVector();
+    erasure = id;
+    boolean isHeld = others.holders(toSpread, false) >= others.replicaCount();
+    boolean hasSpread = others.isAssigned() ? isHeld : state.versionVector().isEmpty();
+    return hasSpread && (!saves || log.isEmpty() || log.get().saveFor(id));
   }
 
   /** Merges the states of some keys, and queues them for the log. */

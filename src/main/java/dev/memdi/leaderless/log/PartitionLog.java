@@ -32,7 +32,7 @@ public final class PartitionLog {
    *
    * @param replaces the size of the changes before it
    */
-  private record Saving(long ticket, DotSet versionVector, long replaces) {}
+  private record Saving(long ticket, DotSet versionVector, long replaces, long erasure) {}
 
   /**
    * The maximum number of pages of a full sync that wait for the log of a partition in an engine.
@@ -60,6 +60,8 @@ public final class PartitionLog {
   private boolean hasSnapshot;
   private boolean ending;
   private boolean salvaging;
+  private long erasure; // the last that has asked for a snapshot
+  private long savedFor;
 
   /**
    * @param opener reopens the log if it fails
@@ -128,6 +130,12 @@ public final class PartitionLog {
   /** Whether the log can be written, and nothing is in flight. */
   boolean isIdle() {
     return log.isPresent() && writing.isEmpty() && saving.isEmpty() && !isFlushing();
+  }
+
+  /** Whether a snapshot has followed the first call for that erasure. If not, one is due. */
+  boolean saveFor(long id) {
+    erasure = id;
+    return savedFor == id && !isFlushing();
   }
 
   /** No flush follows a snapshot at the end, so that need not wait for the one before. */
@@ -243,7 +251,7 @@ public final class PartitionLog {
     unwritten.clear();
     changes.addAll(unsaved.take());
     boolean isOld = retained.bytes() > storage.logBytes().getAsLong();
-    boolean isDue = mayLack || isOld || bytes > storage.logBytes().getAsLong() || isFlushDue();
+    boolean isDue = mayLack || isOld || bytes > storage.logBytes().getAsLong() || isSaveDue();
     boolean saves = isDue && maySave && saving.isEmpty() && !isFlushing();
     StoredChange.Complete toRecord = toRecord(known);
     if (!toRecord.equals(complete)
@@ -260,8 +268,8 @@ public final class PartitionLog {
     }
   }
 
-  private boolean isFlushDue() {
-    return !ending && flusher.isPresent() && flusher.get().isDue(bytes);
+  private boolean isSaveDue() {
+    return !ending && (savedFor != erasure || (flusher.isPresent() && flusher.get().isDue(bytes)));
   }
 
   /** With {@code async}, the log may lack something until the node stops in order. */
@@ -283,7 +291,7 @@ public final class PartitionLog {
       return;
     }
     retained.settled();
-    if (bytes + size == 0 && !mayLack && !isFlushDue()) { // the log is not large, but old
+    if (bytes + size == 0 && !mayLack && !isSaveDue()) { // the log is not large, but old
       if (!hasSnapshot) {
         events.addFirst(new PartitionEvent.Forced(new StoredChange.Begun()));
       }
@@ -292,7 +300,7 @@ public final class PartitionLog {
     }
     Chunked.Chunks chunks =
         flusher.isPresent() ? flusher.get().snapshot(state) : new PartitionChunks(state);
-    saving = Optional.of(new Saving(batch.ticket(), batch.versionVector(), bytes + size));
+    saving = Optional.of(new Saving(batch.ticket(), batch.versionVector(), bytes + size, erasure));
     memory.snapshotBegun(batch.changes().stream().mapToLong(StoredChange::bytes).max().orElse(0));
     bytes = 0;
     PartitionEvent head = new PartitionEvent.Forced(complete);
@@ -320,6 +328,7 @@ public final class PartitionLog {
       case DurableLog.SnapshotSaved _ when saved.isPresent() -> {
         endSaving();
         hasSnapshot = true;
+        savedFor = saved.get().erasure();
         flusher.filter(_ -> !ending).ifPresent(PartitionFlusher::saved);
         if (mayLack) {
           mayLack = false;

@@ -37,6 +37,7 @@ import dev.memdi.placement.NodeDescription;
 import dev.memdi.placement.PrimaryMonitor;
 import dev.memdi.placement.core.PlacementSettings;
 import dev.memdi.resharding.ReshardingDriver;
+import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.Primary;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
@@ -45,6 +46,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -75,6 +77,7 @@ public record CatalogActors(
     Primary primary,
     Router router,
     CachedCatalog cached,
+    Supplier<CompletableFuture<Verdict>> erasure,
     NodeParts parts) {
   /** The parts of the node that the {@link PrimaryMonitor} serves and uses. */
   public record ForPrimary(Primary primary, Peers peers, Consumer<LeaderPreference> preferences) {}
@@ -92,6 +95,7 @@ public record CatalogActors(
       Function<ShardGeneration, Optional<ShardRouter>> shardRouters,
       NodeAdministration administration,
       ForPrimary forPrimary,
+      Supplier<CompletableFuture<Verdict>> erasure,
       Consumer<ClusterCatalog> restored) {
     ActorContext<?> context = events.actor();
     Optional<ClusterCatalog> stored =
@@ -142,6 +146,7 @@ public record CatalogActors(
         forPrimary.primary(),
         router,
         new CachedCatalog(cached),
+        erasure,
         parts);
   }
 
@@ -341,6 +346,7 @@ public record CatalogActors(
             parts.engines(),
             primary,
             ReshardingDriver.planner(driver),
+            erasure,
             parts.clock()));
   }
 }

@@ -122,8 +122,7 @@ public final class LeaderlessPartitions {
 
   /** Prepares the node's stop: the partitions save their writes, and send the unsent ones. */
   public void settle(ActorRef<Done> replyTo) {
-    List<ActorRef<PartitionCommand>> partitions =
-        keyspaces.stream().flatMap(keyspace -> keyspace.partitions().stream()).toList();
+    List<ActorRef<PartitionCommand>> partitions = partitions();
     AtomicInteger left = new AtomicInteger(partitions.size());
     if (partitions.isEmpty()) {
       replyTo.tell(Done.getInstance());
@@ -136,6 +135,10 @@ public final class LeaderlessPartitions {
             }
           }));
     }
+  }
+
+  public List<ActorRef<PartitionCommand>> partitions() {
+    return keyspaces.stream().flatMap(keyspace -> keyspace.partitions().stream()).toList();
   }
 
   /** The routers of the keyspaces in the configuration. */

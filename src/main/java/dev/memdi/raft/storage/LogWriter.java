@@ -100,6 +100,7 @@ public final class LogWriter {
   private boolean stopping;
   private boolean savesAtStop;
   private boolean owesLastSnapshot;
+  private boolean isAsked; // for a snapshot, however short the log is
 
   /**
    * @param retainedSegments the journal segments that this log still needs
@@ -273,14 +274,22 @@ public final class LogWriter {
             && (flusher.isEmpty() || !(isSaving() || flusher.get().isBusy(clock.nanos())));
     if (wants) {
       capturing = true;
+      isAsked = false;
       retainedSegments.settled();
     }
     return wants;
   }
 
+  /** Whether the snapshot and the storage engine have reached an index. If not, one is due. */
+  public boolean saveUpTo(long index) {
+    isAsked = onDisk.index().orElse(0) < index && !capturing && !onDisk.isSaving();
+    return onDisk.index().orElse(0) >= index
+        && flusher.filter(it -> it.isBusy(clock.nanos())).isEmpty();
+  }
+
   private boolean isDue(RaftSettings.Snapshot limits) {
     long max = flusher.isPresent() ? Flusher.limit(limits) : limits.logBytes();
-    boolean anySize = isOld() || (flusher.isPresent() && flusher.get().isDue(limits));
+    boolean anySize = isAsked || isOld() || (flusher.isPresent() && flusher.get().isDue(limits));
     return writeAhead.isSnapshotDue(anySize ? -1 : max, limits.logEntries());
   }
 

@@ -60,6 +60,7 @@ public final class IndexFeed {
   private boolean hasOldDefinitions; // among the changed ones: they existed before this store
   private boolean isLoading;
   private boolean needsRebuild;
+  private boolean renews;
   private long opened;
 
   /**
@@ -156,6 +157,11 @@ public final class IndexFeed {
     }
   }
 
+  /** Builds each index again, without deleted documents. The old one answers meanwhile. */
+  public void renew() {
+    renews = definitionsChanged = hasOldDefinitions = true;
+  }
+
   /** Opens and closes indexes, on the store's own thread. A retired shard has none. */
   public void followDefinitions(ActorContext<?> context, ShardLifecycle lifecycle) {
     if (needsRebuild || (lifecycle.isRetired() && !handles.isEmpty())) {
@@ -166,8 +172,7 @@ public final class IndexFeed {
     }
     if (definitionsChanged && !lifecycle.isRetired()) {
       readDefinitions(context);
-      definitionsChanged = false;
-      hasOldDefinitions = false;
+      renews = definitionsChanged = hasOldDefinitions = false;
     }
     isLoading = lifecycle.isLoading();
   }
@@ -179,7 +184,7 @@ public final class IndexFeed {
     for (StoredValue key : keys) {
       Bytes name = StoredIndex.nameOf(key.key());
       try {
-        present.computeIfAbsent(name, _ -> follow(context, key, byName.get(name)));
+        present.computeIfAbsent(name, _ -> follow(context, key, renews ? null : byName.get(name)));
       } catch (MalformedBytesException | SearchException e) { // a restore stores unchecked values
         LOG.warn("shard {}: ignoring an unreadable search index: {}", host.shard(), e.getMessage());
       }

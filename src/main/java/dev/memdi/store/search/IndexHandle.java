@@ -126,11 +126,11 @@ public final class IndexHandle {
   /** Takes over an index that can answer on the old fields until this one is built. */
   void succeed(IndexHandle before) {
     List<Bytes> old = before.stored.arguments();
-    boolean hasMoreFields =
+    boolean hasOldFields =
         stored.identity() == before.stored.identity()
-            && stored.arguments().size() > old.size()
+            && stored.arguments().size() >= old.size()
             && stored.arguments().subList(0, old.size()).equals(old);
-    if (hasMoreFields) {
+    if (hasOldFields) {
       if (before.isReady()) {
         before.closePredecessor();
         predecessor = before;

@@ -112,6 +112,14 @@ public final class ReplicaStores {
     }
   }
 
+  /** See {@link EngineStore#erase}. It throws while there is an unused store. */
+  public void erase() {
+    if (engine.names().stream().anyMatch(it -> it.startsWith(prefix) && !open.containsKey(it))) {
+      throw EngineException.failure("an unused store " + prefix + "* is not deleted yet", null);
+    }
+    open.values().forEach(EngineStore::erase);
+  }
+
   /** Creates an empty store, under a name that no snapshot has. */
   public synchronized Named create() {
     return open(prefix + HexFormat.of().toHexDigits(random.getAsLong()));

@@ -85,6 +85,7 @@ class CatalogAdministrationTest {
             new EngineSupport() {},
             leaders.primary(),
             (_, _, _) -> new CompletableFuture<>(),
+            CompletableFuture::new,
             new MachineClock()));
   }
 

@@ -198,7 +198,9 @@ public final class FakeAdministration extends StandInAdministration {
           done(new Verdict.Accepted("keyspace " + name + " is frozen"));
       case AdminCommand.ThawKeyspace(String name) ->
           done(new Verdict.Accepted("keyspace " + name + " is not frozen any more"));
-      case AdminCommand.PauseClients _, AdminCommand.UnpauseClients _ ->
+      case AdminCommand.PauseClients _,
+          AdminCommand.UnpauseClients _,
+          AdminCommand.EraseDeletedData _ ->
           done(new Verdict.Accepted("done"));
       case AdminCommand.RebuildCatalog() -> rebuildCatalog();
       case AdminCommand.ChangeUser user ->

@@ -14,6 +14,7 @@ import dev.memdi.admin.json.MovesJson;
 import dev.memdi.admin.json.OperationsJson;
 import dev.memdi.admin.json.PlacementJson;
 import dev.memdi.admin.json.StatusJson;
+import dev.memdi.admin.json.VerdictJson;
 import dev.memdi.api.CatalogState;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
@@ -25,6 +26,7 @@ import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.routing.Router;
+import dev.memdi.statistics.NodeStatistics;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -86,6 +88,7 @@ public final class ClusterRoutes {
             Need.STATUS,
             context -> admin(context).usage(),
             (_, nodes) -> LoadJson.of(nodes)),
+        query(Endpoint.ERASURE, Need.STATUS, it -> admin(it).node(), (it, _) -> erasure(it)),
         query(Endpoint.MEMORY, Need.STATUS, NodeAccounts::ask, (_, accounts) -> accounts),
         query(
             Endpoint.CATALOG,
@@ -109,6 +112,7 @@ public final class ClusterRoutes {
         command(Endpoint.STOP_NODE, context -> new AdminCommand.StopNode(name(context))),
         command(Endpoint.DRAIN_NODE, context -> new AdminCommand.DrainNode(name(context))),
         command(Endpoint.CANCEL_DRAIN, context -> new AdminCommand.CancelDrain(name(context))),
+        command(Endpoint.ERASE, _ -> new AdminCommand.EraseDeletedData()),
         command(Endpoint.REBUILD_CATALOG, _ -> new AdminCommand.RebuildCatalog()));
   }
 
@@ -167,6 +171,10 @@ public final class ClusterRoutes {
             .filter(each -> each.phase() != ReshardingStatus.Phase.IDLE)
             .map(ReshardingStatus::summary)
             .toList());
+  }
+
+  private static VerdictJson erasure(RequestContext context) {
+    return AdminRoute.accepted(NodeStatistics.of(context.backend().system()).erasure.get());
   }
 
   private static CatalogJson catalog(CatalogState state) {

@@ -129,6 +129,8 @@ class RouteNeedsTest extends HttpEdgeFixture {
           Map.entry(
               "POST /cluster/moves", new Example("/cluster/moves?shard=0&from=n1&to=n2:25521")),
           Map.entry("DELETE /cluster/moves/{n}", new Example("/cluster/moves/0")),
+          Map.entry("GET /cluster/erasure", new Example("/cluster/erasure")),
+          Map.entry("POST /cluster/erasure", new Example("/cluster/erasure")),
           Map.entry("GET /cluster/catalog", new Example("/cluster/catalog")),
           Map.entry("POST /cluster/catalog/rebuild", new Example("/cluster/catalog/rebuild")),
           Map.entry("GET /cluster/users", new Example("/cluster/users")),

@@ -165,6 +165,7 @@ class CommandNeedsTest {
       READWRITE
       RESET
       ROLE
+      BGREWRITEAOF
       BGSAVE
       LASTSAVE
       MODULE LIST

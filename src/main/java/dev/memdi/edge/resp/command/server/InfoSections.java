@@ -174,9 +174,10 @@ public final class InfoSections {
     lines.put("rdb_last_save_time", SaveCommand.lastSave(backend, of));
     lines.put("rdb_last_bgsave_status", "ok");
     lines.put("aof_enabled", of.durability() == Durability.MEMORY ? 0 : 1);
-    lines.put("aof_rewrite_in_progress", 0);
+    String erasure = backend.statistics().node().erasure.get().message();
+    lines.put("aof_rewrite_in_progress", erasure.equals("running") ? 1 : 0);
     lines.put("aof_rewrite_scheduled", 0);
-    lines.put("aof_last_bgrewrite_status", "ok");
+    lines.put("aof_last_bgrewrite_status", erasure.equals("failed") ? "err" : "ok");
     boolean fails = backend.statistics().node().keys().hasFailingDisk();
     lines.put("aof_last_write_status", fails ? "err" : "ok");
   }

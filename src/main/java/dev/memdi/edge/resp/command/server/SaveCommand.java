@@ -8,6 +8,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.command.CommandRow;
@@ -17,9 +18,11 @@ import dev.memdi.edge.resp.dispatch.Command.Flag;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.routing.Administration.Verdict.Impossible;
 import dev.memdi.routing.Router;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +47,10 @@ public final class SaveCommand {
             .admin(Need.OPERATE)
             .flags(Flag.NO_ASYNC_LOADING)
             .noMulti(),
+        CommandRow.plain("bgrewriteaof", 1, call -> new Plan.Later(to -> rewrite(call, to)))
+            .admin(Need.OPERATE)
+            .flags(Flag.NO_ASYNC_LOADING)
+            .noMulti(),
         CommandRow.server("lastsave", 1, SaveCommand::lastSave)
             .fast()
             .also(Category.ADMIN)
@@ -56,6 +63,12 @@ public final class SaveCommand {
       throw CommandException.syntax();
     }
     return save(call, Reply.simple("Background saving started"));
+  }
+
+  private static void rewrite(Call call, Consumer<Reply> to) {
+    Reply ok = Reply.simple("Background append only file rewriting started");
+    new ClusterChange(call, new AdminCommand.EraseDeletedData())
+        .run(it -> to.accept(it instanceof Impossible(var why) ? Reply.error("ERR " + why) : ok));
   }
 
   private static Plan lastSave(Call call) {
