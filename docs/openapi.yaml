@@ -1384,10 +1384,10 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [message]
+                required: [state]
                 properties:
-                  message: {type: string, enum: [none, running, done, failed]}
-                  obstacles: {type: array, items: {type: string}}
+                  state: {type: string, enum: [none, running, done, failed]}
+                  nodes: {type: array, items: {type: string}}
         '400': {$ref: '#/components/responses/invalid'}
         '503': {$ref: '#/components/responses/unavailable'}
     post:

@@ -1,5 +1,6 @@
 package dev.memdi;
 
+import dev.memdi.cli.admin.CompactCommand;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import dev.memdi.api.Internal;
@@ -207,7 +208,7 @@ public final class Main implements Runnable {
             .addSubcommand(new SettingCommands.Show())
             .addSubcommand(new KeyspaceCommand())
             .addSubcommand(new CatalogCommand())
-            .addSubcommand(new MembershipCommands.Compact())
+            .addSubcommand(new CompactCommand())
             .addSubcommand(new BackupCommand())
             .addSubcommand(new ArchiveCommand())
             .addSubcommand(new RestoreCommand())

@@ -21,6 +21,8 @@ import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.edge.http.admin.NodeAccounts;
 import dev.memdi.node.catalog.CatalogActors;
 import dev.memdi.node.catalog.CatalogReplica;
+import dev.memdi.node.erasure.Erasure;
+import dev.memdi.node.erasure.NodeErasure;
 import dev.memdi.node.partition.LeaderlessPartitions;
 import dev.memdi.node.parts.EventContext;
 import dev.memdi.node.parts.NodeParts;
@@ -178,6 +180,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private NodeGuardian(ActorContext<Command> context, NodeParts parts) {
     super(context);
     this.parts = parts;
+    ActorRef<Command> self = context.getSelf();
     this.withoutData =
         new WithoutDataCheck(
             parts.self().id().name(),
@@ -197,10 +200,9 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             context.getSystem(), parts.self().id(), parts.self().address(), sender, parts.clock());
     NodeCursors.share(NodeCursors.of(context.getSystem()), peers);
     NodeAccounts.share(context.getSystem(), peers);
-    boolean redirects = parts.settings().node().resp().redirect();
-    channels = new ClusterChannels(peers, !redirects);
+    channels = new ClusterChannels(peers, !parts.settings().node().resp().redirect());
     peers.serve(PeerNote.Topic.CHANNELS, channels);
-    var erasure = Erasure.serve(peers, context);
+    var erasure = Erasure.serve(peers, context.getSystem(), run -> self.tell(new Erase(run)));
     context.spawn(PeerReceiver.create(peers), PeerReceiver.NAME);
     ShardSpawner spawner = new ShardSpawner(context, parts, sender, channels);
     leaderless = new LeaderlessPartitions(context, parts, sender);
@@ -222,9 +224,9 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
                     new CatalogActors.ForPrimary(
                         leaders.primary(),
                         peers,
-                        changed -> context.getSelf().tell(new PreferenceChanged(changed))),
+                        changed -> self.tell(new PreferenceChanged(changed))),
                     erasure,
-                    cached -> context.getSelf().tell(new QuotasChanged(cached.quotas()))))
+                    cached -> self.tell(new QuotasChanged(cached.quotas()))))
             : Optional.empty();
     peerKeyspaces =
         new PeerKeyspaces(new EventContext<>(context, PeerEvent::new), parts, keyspaces, peers);
@@ -340,9 +342,10 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private void erase(Erasure run) {
     var shards = keyspaces.shards().toList();
-    var steps = new NodeErasure(parts, getContext(), shards, replicas(), leaderless.partitions());
-    ClusterCatalog known = catalog.map(it -> it.cached().get()).orElse(ClusterCatalog.NONE);
-    Thread.ofPlatform().daemon().name("memdi-erasure").start(() -> run.run(known, steps));
+    run.start(
+        catalog.map(it -> it.cached().get()).orElse(ClusterCatalog.NONE).holders(),
+        new NodeErasure(
+            parts, getContext().getSystem(), shards, replicas(), leaderless.partitions()));
   }
 
   private void show(ClusterView changed) {

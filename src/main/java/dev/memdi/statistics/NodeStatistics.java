@@ -2,7 +2,6 @@ package dev.memdi.statistics;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
-import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Latencies;
 import dev.memdi.routing.Router;
@@ -76,9 +75,7 @@ public final class NodeStatistics implements Extension {
         public void countCalls(String command, int calls, int rejected, int failed) {}
       };
   private volatile Optional<InfoSource> info = Optional.empty();
-
-  /** The latest erasure: none, running, done or failed, with the nodes' progress or problems. */
-  public volatile Supplier<Verdict.Accepted> erasure = () -> new Verdict.Accepted("none");
+  private volatile Supplier<ErasureStatus> erasure = () -> ErasureStatus.NONE;
 
   /** Answers {@code INFO} for the scripts that this node runs. */
   public interface InfoSource {
@@ -217,5 +214,13 @@ public final class NodeStatistics implements Extension {
       tally.answered(submission.operation(), outcome, hasLeaders);
       submission.complete(outcome);
     });
+  }
+
+  public ErasureStatus erasure() {
+    return erasure.get();
+  }
+
+  public void showErasure(Supplier<ErasureStatus> latest) {
+    erasure = latest;
   }
 }

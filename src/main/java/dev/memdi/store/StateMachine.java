@@ -3,7 +3,6 @@ package dev.memdi.store;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
-import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -47,10 +46,6 @@ import java.util.function.Consumer;
  * they were skipped, replicas of different versions would silently diverge.
  */
 public final class StateMachine implements WaitedKeys.Source {
-  /** Keeps outcomes out of snapshots. Counts 0 if due keys or pops outlast the mark before. */
-  public static final Operation ERASURE_MARK =
-      Operation.Delete.of(Database.key(Database.SCRIPTS, Bytes.utf8("erasure")));
-
   private final int shard;
   private final StoreRules rules;
   private final Table table;
@@ -69,8 +64,7 @@ public final class StateMachine implements WaitedKeys.Source {
   private long unlockedStamp;
   private long evictions;
   private long evicted;
-  private long markedAt;
-  private List<Popped> marked = List.of();
+  private ErasureMark mark = ErasureMark.NONE;
 
   /** Receives the outcomes of an entry's commands. */
   public interface OutcomeListener {
@@ -255,10 +249,9 @@ public final class StateMachine implements WaitedKeys.Source {
           ? resharding.apply(ReshardingCodec.readMessage(message.message()), room, index, stamp)
           : participant.apply(message, room, index, stamp, outcomes);
     }
-    if (ERASURE_MARK.equals(client.write())) {
-      boolean waits = nextDeadline() <= markedAt || pops.all().stream().anyMatch(marked::contains);
-      markedAt = stamp;
-      marked = pops.all();
+    if (ErasureMark.WRITE.equals(client.write())) {
+      boolean waits = mark.isOutlasted(nextDeadline(), pops.all());
+      mark = new ErasureMark(stamp, pops.all());
       sessions.concealOutcomes();
       return WriteTransaction.done(new Result.Counted(waits ? 0 : index));
     }

@@ -128,6 +128,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
   /** Makes a leader follow its keyspace's eviction policy, and evict keys if that is due. */
   public record ReviewEviction() implements Command {}
 
+  /** Builds the search indexes again, so that their files have no deleted documents. */
   public record RenewIndexes() implements Command {}
 
   record ExpiryTimer() implements Command {}

@@ -34,7 +34,7 @@ public record Endpoint<T>(String method, String path, Class<T> response) {
   public static final Endpoint<SettingsJson> SETTINGS =
       get("/cluster/settings", SettingsJson.class);
   public static final Endpoint<SetupJson> SETUP = get("/cluster/setup", SetupJson.class);
-  public static final Endpoint<VerdictJson> ERASURE = get("/cluster/erasure", VerdictJson.class);
+  public static final Endpoint<ErasureJson> ERASURE = get("/cluster/erasure", ErasureJson.class);
   public static final Endpoint<UsersJson> USERS = get("/cluster/users", UsersJson.class);
   public static final Endpoint<AccessJson> ACCESS = get("/access/me", AccessJson.class);
   public static final Endpoint<ImportLimitsJson> IMPORT_LIMITS =

@@ -11,13 +11,12 @@ import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.Confirmation;
 import dev.memdi.cli.terminal.TextTable;
 import java.io.IOException;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The commands that list, stop, remove and compact nodes. */
+/** The commands that list, stop and remove nodes. */
 public final class MembershipCommands {
   private MembershipCommands() {}
 
@@ -162,23 +161,6 @@ public final class MembershipCommands {
       return message
           .replace("the request with gone=true", "the command with --gone")
           .replace("gone=true", "--gone");
-    }
-  }
-
-  @Command(name = "compact", description = "Erases deleted values from the files of all nodes.")
-  public static final class Compact extends ClusterCommand {
-    @Override
-    protected void run(NodeClient node) throws IOException, InterruptedException {
-      node.send(Endpoint.ERASE);
-      String end = await(node, Endpoint.ERASURE, it -> show(it.message(), it.obstacles()));
-      print(end, "No node's files have a value that was deleted before this command.");
-    }
-
-    private static Optional<String> show(String state, Iterable<String> nodes) throws IOException {
-      if (!state.matches("running|done")) {
-        throw new IOException("not all is erased; repeat it\n" + String.join("\n", nodes));
-      }
-      return state.equals("done") ? Optional.empty() : Optional.of(String.join("\n", nodes));
     }
   }
 }

@@ -159,7 +159,9 @@ public final class IndexFeed {
 
   /** Builds each index again, without deleted documents. The old one answers meanwhile. */
   public void renew() {
-    renews = definitionsChanged = hasOldDefinitions = true;
+    renews = true;
+    definitionsChanged = true;
+    hasOldDefinitions = true;
   }
 
   /** Opens and closes indexes, on the store's own thread. A retired shard has none. */
@@ -172,7 +174,9 @@ public final class IndexFeed {
     }
     if (definitionsChanged && !lifecycle.isRetired()) {
       readDefinitions(context);
-      renews = definitionsChanged = hasOldDefinitions = false;
+      renews = false;
+      definitionsChanged = false;
+      hasOldDefinitions = false;
     }
     isLoading = lifecycle.isLoading();
   }

@@ -99,7 +99,7 @@ abstract class ErasedCluster {
   }
 
   Ended compact() {
-    return Ended.run(new MembershipCommands.Compact(), "--at", memdi.httpUri(0).toString());
+    return Ended.run(new CompactCommand(), "--at", memdi.httpUri(0).toString());
   }
 
   String awaitRewrite(int node) {

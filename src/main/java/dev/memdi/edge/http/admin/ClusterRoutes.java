@@ -8,13 +8,13 @@ import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.admin.ClusterHealth;
 import dev.memdi.admin.json.CatalogJson;
 import dev.memdi.admin.json.Endpoint;
+import dev.memdi.admin.json.ErasureJson;
 import dev.memdi.admin.json.HealthJson;
 import dev.memdi.admin.json.LoadJson;
 import dev.memdi.admin.json.MovesJson;
 import dev.memdi.admin.json.OperationsJson;
 import dev.memdi.admin.json.PlacementJson;
 import dev.memdi.admin.json.StatusJson;
-import dev.memdi.admin.json.VerdictJson;
 import dev.memdi.api.CatalogState;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
@@ -26,8 +26,10 @@ import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.routing.Router;
+import dev.memdi.statistics.ErasureStatus;
 import dev.memdi.statistics.NodeStatistics;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
@@ -173,8 +175,9 @@ public final class ClusterRoutes {
             .toList());
   }
 
-  private static VerdictJson erasure(RequestContext context) {
-    return AdminRoute.accepted(NodeStatistics.of(context.backend().system()).erasure.get());
+  private static ErasureJson erasure(RequestContext context) {
+    ErasureStatus status = NodeStatistics.of(context.backend().system()).erasure();
+    return new ErasureJson(status.state().name().toLowerCase(Locale.ROOT), status.nodes());
   }
 
   private static CatalogJson catalog(CatalogState state) {

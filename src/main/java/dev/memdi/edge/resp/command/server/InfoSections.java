@@ -11,6 +11,7 @@ import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.CommandStatistics;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.routing.Latencies;
+import dev.memdi.statistics.ErasureStatus;
 import dev.memdi.statistics.NodeStatistics.Snapshot;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -174,10 +175,10 @@ public final class InfoSections {
     lines.put("rdb_last_save_time", SaveCommand.lastSave(backend, of));
     lines.put("rdb_last_bgsave_status", "ok");
     lines.put("aof_enabled", of.durability() == Durability.MEMORY ? 0 : 1);
-    String erasure = backend.statistics().node().erasure.get().message();
-    lines.put("aof_rewrite_in_progress", erasure.equals("running") ? 1 : 0);
+    ErasureStatus.State erasure = backend.statistics().node().erasure().state();
+    lines.put("aof_rewrite_in_progress", erasure == ErasureStatus.State.RUNNING ? 1 : 0);
     lines.put("aof_rewrite_scheduled", 0);
-    lines.put("aof_last_bgrewrite_status", erasure.equals("failed") ? "err" : "ok");
+    lines.put("aof_last_bgrewrite_status", erasure == ErasureStatus.State.FAILED ? "err" : "ok");
     boolean fails = backend.statistics().node().keys().hasFailingDisk();
     lines.put("aof_last_write_status", fails ? "err" : "ok");
   }
