@@ -1,6 +1,5 @@
 package dev.memdi;
 
-import dev.memdi.cli.admin.CompactCommand;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import dev.memdi.api.Internal;
@@ -8,6 +7,7 @@ import dev.memdi.cli.HelpCommand;
 import dev.memdi.cli.UnknownCommand;
 import dev.memdi.cli.VersionCommand;
 import dev.memdi.cli.admin.CatalogCommand;
+import dev.memdi.cli.admin.CompactCommand;
 import dev.memdi.cli.admin.DrainCommand;
 import dev.memdi.cli.admin.KeyspaceCommand;
 import dev.memdi.cli.admin.MembershipCommands;

@@ -54,6 +54,7 @@ class RefusalKindTest {
       case DENIED -> invalid(Invalid.denied("no"), "access denied: no");
       case NO_KEYSPACE -> invalid(Invalid.noKeyspace("a"), "there is no keyspace 'a'");
       case FROZEN -> invalid(kind.with(": no"), "the keyspace is frozen: no");
+      case STANDBY -> invalid(kind.with(": no"), "this cluster is a standby: no");
       case WRONG_TYPE ->
           invalid(
               Invalid.wrongType(KEY, CollectionType.HASH),

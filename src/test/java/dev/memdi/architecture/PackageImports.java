@@ -160,6 +160,7 @@ record PackageImports(String name, List<String> mayImport) {
               "api",
               "catalog",
               "command",
+              "config", // the stored users
               "durable",
               "engine",
               "leaderless",
@@ -178,7 +179,8 @@ record PackageImports(String name, List<String> mayImport) {
               "raft",
               "raft.core",
               "recovery.replay",
-              "store"),
+              "store",
+              "table"),
           row(
               "recovery.standby",
               "api",

@@ -355,7 +355,7 @@ final class MissingKeys {
       if (!e.is("too-large")) {
         throw e;
       } else if (writes.size() == 1) {
-        return List.of(new Outcome.Refused(new Refusal.Invalid(String.valueOf(e.getMessage()))));
+        return List.of(new Outcome.Refused(RefusalKind.OTHER.with(String.valueOf(e.getMessage()))));
       }
       List<Outcome> all = new ArrayList<>(outcomesOf(writes.subList(0, writes.size() / 2)));
       all.addAll(outcomesOf(writes.subList(writes.size() / 2, writes.size())));

@@ -163,10 +163,8 @@ final class KeyspaceFollower implements AutoCloseable {
       var keyspace = new Part.Keyspace(name, reached.shards().size(), settings);
       KeyspaceList.create(context.node(), keyspace, new Retry(Duration.ofMinutes(1)));
       KeyspaceGrowth.await(context.node(), name, context.log()::print);
-      if (Marker.of(Marker.writer(RemoteKeyspace.find(context.node(), name)))
-              instanceof Marker found
-          && found.cluster().equals(context.cluster())
-          && found.millis() > point.millis()) {
+      Marker found = Marker.of(Marker.writer(RemoteKeyspace.find(context.node(), name)));
+      if (found.cluster().equals(context.cluster()) && found.millis() > point.millis()) {
         throw new IOException(
             "the standby has a later point than the archive: see memdi archive --verify");
       }

@@ -5,6 +5,7 @@ import dev.memdi.recovery.archive.feed.FeedCodec;
 import dev.memdi.recovery.replay.ShardReplay;
 import java.io.IOException;
 import java.time.Instant;
+import java.time.temporal.ChronoField;
 import java.util.Deque;
 
 /**
@@ -42,7 +43,7 @@ final class PointEntries {
   }
 
   static long micros(Instant time) {
-    return time.toEpochMilli() * 1000 + time.getNano() / 1000 % 1000;
+    return time.toEpochMilli() * 1000 + time.get(ChronoField.MICRO_OF_SECOND) % 1000;
   }
 
   /** Whether an entry follows, without a gap. */

@@ -84,10 +84,11 @@ class RestoreByTimeTest {
   }
 
   @Test
-  void takesTheLastPointBeforeTheTimeAndPrintsIt() throws IOException {
+  void takesTheStateBeforeTheTimeAndPrintsIt() throws IOException {
     Ended restored = restore(Instant.ofEpochMilli(times.get(3) - 1).toString());
     assertThat(keys(restored)).containsExactly("default n=3");
-    assertThat(restored.err()).contains("keyspace default: the point of " + text(times.get(2)));
+    assertThat(restored.err()).contains("default: all writes before " + text(times.get(3) - 1));
+    assertThat(restore(text(times.get(2))).err()).contains("the point of " + text(times.get(2)));
     assertThat(keys(restore("latest"))).containsExactly("default n=5");
     assertThat(archive("--list").out())
         .contains(

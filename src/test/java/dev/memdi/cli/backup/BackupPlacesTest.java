@@ -367,7 +367,7 @@ class BackupPlacesTest {
     assertFails(
         tryRestoreThrough(
             "beside",
-            strings(3000),
+            strings(5000),
             (path, _) -> path.equals("/strings") && pages.add(path) && pages.size() > 1 ? 507 : 0),
         "--into-existing --keyspace default --as beside");
   }
@@ -476,7 +476,7 @@ class BackupPlacesTest {
       return run(
           Map.of(),
           new RestoreCommand(),
-          "--at http://127.0.0.1:%d --keyspace default --as %s --create-keyspaces %s"
+          "--at http://127.0.0.1:%d --keyspace default --as %s --create-keyspaces --restart-ttls %s"
               .formatted(proxy.getAddress().getPort(), keyspace, file));
     } finally {
       proxy.stop(0);

@@ -206,17 +206,16 @@ class RestoreRulesTest {
   }
 
   @Test
-  void restoreNamesTheKeyspacesThatItWouldOverwrite() {
+  void restoreCountsTheKeysThatItOverwrites() {
     client.call("SET", "k", "v");
     use("carts");
     client.call("SET", "k", "v");
     Path file = backup();
 
     assertThat(tryRestore(file).err()).contains("already, in default, carts:", "--keyspace");
-    assertThat(restore(file, "--into-existing").err())
-        .containsPattern("overwriting keys in the keyspaces default, .*carts");
-    assertThat(restore(file, "--into-existing", "--keyspace", "default,carts").err())
-        .doesNotContain("overwriting");
+    assertThat(restore(file, "--into-existing").err()).contains("overwriting 2 keys");
+    assertThat(restore(file, "--into-existing", "--keyspace", "carts").err())
+        .contains("overwriting 1 key ");
   }
 
   @Test
@@ -238,7 +237,7 @@ class RestoreRulesTest {
     client.call("PEXPIRE", "large", "" + HOUR);
     Path file = madeEarlier(backup(), 2 * HOUR);
 
-    restore(file, "--into-existing", "--keep-deadlines");
+    restore(file, "--into-existing");
 
     for (String keyspace : List.of("carts", "lists", "default")) {
       use(keyspace);
@@ -249,10 +248,14 @@ class RestoreRulesTest {
     assertThat(client.call("HKEYS", "sessions")).isEqualTo("[open, plain]");
     assertThat(hours(client.call("HPTTL", "sessions", "FIELDS", "1", "open"))).isEqualTo(3);
 
-    restore(file, "--into-existing");
+    restore(file, "--into-existing", "--restart-ttls");
 
     assertThat(hours(client.call("PTTL", "token"))).isEqualTo(1);
     assertThat(hours(client.call("HPTTL", "sessions", "FIELDS", "1", "over"))).isEqualTo(1);
+
+    restore(file, "--into-existing", "--keep-deadlines");
+
+    assertThat(client.call("EXISTS", "token")).isEqualTo(":0");
   }
 
   private static long hours(String reply) {

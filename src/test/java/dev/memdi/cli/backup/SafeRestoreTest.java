@@ -130,11 +130,11 @@ class SafeRestoreTest {
   void aKeyThatIsTooLargeStopsNoOther() {
     Path backup = directory.resolve("backup");
     try (Site shop = new Site(1, "")) {
-      shop.call("SET " + "k".repeat(2000) + " 1", "SET small 1");
+      shop.call("SET " + "k".repeat(900) + " 1", "SET small 1");
       IntStream.range(0, 6).forEach(_ -> shop.call("RPUSH list " + "e".repeat(500_000)));
       shop.succeed(new BackupCommand(), backup);
     }
-    String limits = "memdi.limits { key = 1000B, value = 600kB, message = 2MiB }";
+    String limits = "memdi.limits { key = 500B, value = 600kB, message = 2MiB }";
     for (String option : List.of("--only-missing", "--into-existing")) {
       try (Site other = new Site(1, limits)) {
         other.call("SET own 1");

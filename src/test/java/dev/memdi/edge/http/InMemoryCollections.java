@@ -109,7 +109,10 @@ public final class InMemoryCollections {
           case ElementEdit.Increase(Bytes name, long delta) ->
               increase(alter.key(), elements, name, delta);
           case ElementEdit.Retime _ -> new Result.Counted(before > 0 ? 1 : 0);
-          case ElementEdit.Take _, ElementEdit.IncreaseDecimal _, ElementEdit.Restore _ ->
+          case ElementEdit.Take _,
+              ElementEdit.IncreaseDecimal _,
+              ElementEdit.Restore _,
+              ElementEdit.Patch _ ->
               throw new IllegalArgumentException("HTTP does not do this: " + alter);
         };
     if (elements.isEmpty()) {

@@ -3,6 +3,8 @@ package dev.memdi.recovery.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.memdi.admin.json.KeyspacesJson;
+import dev.memdi.admin.json.SetupJson;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Key;
@@ -123,7 +125,7 @@ class BackupFileTest {
     BackupReader.read(
         sample(),
         (keyspace, shard, page) ->
-            places.add("%s %d: %d".formatted(keyspace, shard, page.entries().size())));
+            places.add("%s %d: %d".formatted(keyspace, shard.number(), page.entries().size())));
     assertThat(places).containsExactly("default 0: 2", "default 0: 1");
     assertThat(HEADER.keyspaceOf(1)).isEqualTo("cache");
   }
@@ -137,6 +139,30 @@ class BackupFileTest {
         .isEqualTo(
             new Part.Header(
                 List.of(new Part.Keyspace("default", 2, new TreeMap<>())), 1_700_000_000_000L));
+  }
+
+  @Test
+  void aSetupIsStoredInVersionEight() throws IOException {
+    var quota = new KeyspacesJson.Limits(Optional.of(1000L), Optional.empty(), Optional.empty());
+    var setup =
+        new SetupJson(
+            "id",
+            true,
+            new TreeMap<>(Map.of("memdi.limits.value", "2MiB")),
+            new TreeMap<>(Map.of("default", quota)),
+            Optional.of(new TreeMap<>(Map.of("ada", List.of("on", "~*", "+get")))));
+    Path file = directory.resolve("setup.backup");
+    var header = new Part.Header(HEADER.keyspaces(), HEADER.madeAtMillis(), setup.text());
+    try (BackupWriter writer = BackupWriter.create(file, header)) {
+      writeSample(writer);
+    }
+    byte[] golden =
+        HexFormat.of().parseHex(Files.readString(FOLDER.resolve("golden-backup-8.txt")).strip());
+
+    assertThat(file).hasBinaryContent(golden);
+    assertThat(golden[PartCodec.MAGIC.length + 1]).isEqualTo((byte) 8);
+    assertThat(SetupJson.parse(BackupReader.read(file, (_, _, _) -> {}).header().setup()))
+        .isEqualTo(setup);
   }
 
   @Test
@@ -232,11 +258,11 @@ class BackupFileTest {
   @Test
   void aNewerVersionIsRefusedByItsName() throws IOException {
     byte[] newer = Files.readAllBytes(sample());
-    newer[PartCodec.MAGIC.length + 1] = 8;
+    newer[PartCodec.MAGIC.length + 1] = 9;
     Path file = file(newer);
     assertThatThrownBy(() -> keys(file))
         .isInstanceOf(BackupReader.DamagedException.class)
-        .hasMessageContaining("format version 8; this memdi reads versions 1 to 7");
+        .hasMessageContaining("format version 9; this memdi reads versions 1 to 8");
   }
 
   @Test
