@@ -96,7 +96,28 @@ export const cancelResharding = (keyspace) =>
     path: `cluster/keyspaces/${encode(keyspace)}/resharding?timeout=15s`,
   });
 
-async function submit({ method, path, insist, ...question }) {
+byId('erase').addEventListener('click', () =>
+  submit({
+    title: 'Erase deleted data?',
+    text: 'All nodes write their files again, without deleted and overwritten values. Clients continue meanwhile.',
+    action: 'Erase',
+    method: 'POST',
+    path: 'cluster/erasure',
+    follow: followErasure,
+  }));
+
+async function followErasure() {
+  const texts = { running: 'The nodes erase deleted data.', done: 'The deleted data is erased.' };
+  for (let state = 'running', nodes; state === 'running'; ) {
+    await new Promise((done) => setTimeout(done, 1000));
+    ({ state, nodes } = await json('cluster/erasure'));
+    if (state !== 'running' || !byId('answer').hidden) {
+      report(texts[state] ?? 'Not all is erased: repeat it.', nodes);
+    }
+  }
+}
+
+async function submit({ method, path, insist, follow, ...question }) {
   if (!(await confirmed(question))) {
     return;
   }
@@ -104,6 +125,7 @@ async function submit({ method, path, insist, ...question }) {
   try {
     const { message, obstacles } = await json(path, { method, patience: 60_000 });
     report(`${message}.`, obstacles);
+    await follow?.();
   } catch ({ message, fields }) {
     // declaring a node gone is too dangerous for a click
     const text = message.replace('repeat the request with gone=true', `use the command ${insist}`);

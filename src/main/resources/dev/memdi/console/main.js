@@ -27,7 +27,7 @@ async function start() {
   byId('to-cluster').hidden = !may('status');
   byId('to-slow').hidden = !may('status');
   byId('to-users').hidden = !may('manage');
-  byId('new-keyspace').hidden = !may('operate');
+  byId('new-keyspace').hidden = byId('erase').hidden = !may('operate');
   showChoices();
   byId('keyspace').addEventListener('change', ({ target }) => {
     location.hash = linkTo(target.value);

@@ -275,6 +275,10 @@ class ConsoleClusterTest {
     browser.click("#keyspace-rows button[aria-label='Thaw carts']");
     browser.click("#dialog-yes");
     browser.text("#keyspace-rows", text -> text.contains("carts leader memory"));
+    browser.click("#answer-close");
+    browser.click("#erase");
+    browser.click("#dialog-yes");
+    browser.text("#answer-text", text -> text.contains("is erased"));
     reshardAndCountLeaders();
     browser.click("#to-keys");
     browser.text("#keyspace", text -> text.contains("carts"));

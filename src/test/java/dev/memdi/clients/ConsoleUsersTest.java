@@ -142,7 +142,7 @@ class ConsoleUsersTest {
       browser.text("#user", SecureCluster.ADA::equals);
       assertThat(browser.all("#nodes tr")).hasSize(3);
       assertThat(browser.all("#nodes button, #shards button")).isEmpty();
-      assertThat(browser.isShown("#new-keyspace, #operations")).isFalse();
+      assertThat(browser.isShown("#new-keyspace, #erase, #operations")).isFalse();
     }
   }
 }
