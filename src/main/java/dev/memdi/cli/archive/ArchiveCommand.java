@@ -57,6 +57,7 @@ import picocli.CommandLine.Parameters;
       "  memdi archive --list s3://bucket/shop",
       "  memdi archive --changes s3://bucket/shop --key order:17"
     },
+    abbreviateSynopsis = true,
     mixinStandardHelpOptions = true,
     sortOptions = false)
 public final class ArchiveCommand extends Subcommand {

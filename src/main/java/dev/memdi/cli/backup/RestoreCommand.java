@@ -67,11 +67,12 @@ import picocli.CommandLine.Parameters;
       "Exit codes: 0 all keys were written, 1 some or all were not, 2 the command line is wrong.",
       "",
       "  memdi restore --at http://127.0.0.1:3001 monday.backup",
-      "  memdi restore s3://backups/archive --time 14:03 --keyspace default --into-existing",
-      "  memdi restore s3://backups/archive --time 14:03 --match 'session:*' --only-missing",
+      "  memdi restore archive --time 14:03 --keyspace default --into-existing",
+      "  memdi restore archive --time 14:03 --match 'session:*' --only-missing",
       "  memdi restore --check s3://backups/shop/monday.backup",
       "  memdi restore --keyspace default --as old --create-keyspaces monday.backup"
     },
+    abbreviateSynopsis = true,
     mixinStandardHelpOptions = true,
     sortOptions = false)
 public final class RestoreCommand extends Subcommand {

@@ -56,6 +56,7 @@ import picocli.CommandLine.Parameters;
       "  memdi standby s3://bucket/shop --at http://far:3001",
       "  memdi standby s3://bucket/shop --at http://far:3001 --promote --accept-loss"
     },
+    abbreviateSynopsis = true,
     mixinStandardHelpOptions = true,
     sortOptions = false)
 public final class StandbyCommand extends Subcommand {
@@ -96,7 +97,7 @@ public final class StandbyCommand extends Subcommand {
   @Parameters(
       paramLabel = "ARCHIVE",
       converter = NotEmpty.class,
-      description = "The target of memdi archive: a directory, or s3://BUCKET/PREFIX.")
+      description = "A directory, or s3://BUCKET/PREFIX.")
   private String archive = "";
 
   @Override

@@ -4,8 +4,8 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
 import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
-import dev.memdi.node.erasure.Reports.Report;
-import dev.memdi.node.erasure.Reports.Stage;
+import dev.memdi.node.erasure.ErasureReports.Report;
+import dev.memdi.node.erasure.ErasureReports.Stage;
 import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.statistics.ErasureStatus;
 import dev.memdi.statistics.NodeStatistics;
@@ -33,7 +33,7 @@ public final class Erasure {
 
   private final Peers peers;
   private final PeerNote question;
-  private Reports reports = new Reports(List.of());
+  private ErasureReports reports = new ErasureReports(List.of());
   private volatile Report own = new Report(Stage.PREPARING, "begins");
   private volatile ErasureStatus status = new ErasureStatus(ErasureStatus.State.RUNNING, List.of());
 
@@ -85,7 +85,7 @@ public final class Erasure {
    * @param nodes all that may have files, also those that are down
    */
   public void start(Collection<String> nodes, NodeErasure steps) {
-    reports = new Reports(nodes);
+    reports = new ErasureReports(nodes);
     Thread.ofPlatform().daemon().name("memdi-erasure").start(() -> run(steps));
   }
 

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** How far each node has come in one erasure. Not thread-safe. */
-final class Reports {
+final class ErasureReports {
   /** A node is down after this many polls without an answer. */
   static final int MAX_SILENCE = 30;
 
@@ -49,7 +49,7 @@ final class Reports {
   /**
    * @param nodes all that may have files, also those that are down
    */
-  Reports(Collection<String> nodes) {
+  ErasureReports(Collection<String> nodes) {
     nodes.forEach(node -> byNode.put(node, new Report(Stage.PREPARING, "has not answered")));
   }
 

@@ -3,17 +3,17 @@ package dev.memdi.node.erasure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.node.erasure.Reports.Report;
-import dev.memdi.node.erasure.Reports.Stage;
+import dev.memdi.node.erasure.ErasureReports.Report;
+import dev.memdi.node.erasure.ErasureReports.Stage;
 import dev.memdi.statistics.ErasureStatus;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class ReportsTest {
+class ErasureReportsTest {
   private static final Report DONE = new Report(Stage.DONE, "is done");
 
-  private final Reports reports = new Reports(List.of("a", "b"));
+  private final ErasureReports reports = new ErasureReports(List.of("a", "b"));
 
   private void pollOnlyA(int times) {
     for (int i = 0; i < times; i++) {
@@ -23,7 +23,7 @@ class ReportsTest {
 
   @Test
   void aNodeThatNeverAnswersMakesItFail() {
-    pollOnlyA(Reports.MAX_SILENCE);
+    pollOnlyA(ErasureReports.MAX_SILENCE);
     assertThat(reports.status().state()).isEqualTo(ErasureStatus.State.RUNNING);
 
     pollOnlyA(1);
@@ -34,7 +34,7 @@ class ReportsTest {
   @Test
   void aNodeMayStopWhenItIsDone() {
     reports.polled(Map.of("b", Report.decode(DONE.encode())));
-    pollOnlyA(2 * Reports.MAX_SILENCE);
+    pollOnlyA(2 * ErasureReports.MAX_SILENCE);
 
     assertThat(reports.status()).isEqualTo(new ErasureStatus(ErasureStatus.State.DONE, List.of()));
   }
