@@ -301,6 +301,10 @@ public final class ClusterRestore {
   }
 
   private static String text(String keyspace, Key key) {
+    if (StoredIndex.isKey(key.bytes())) {
+      return "index '%s' of keyspace %s"
+          .formatted(StoredIndex.nameOf(key.bytes()).utf8(), keyspace);
+    }
     int database = Database.of(key);
     return "key '%s' of keyspace %s%s"
         .formatted(key, keyspace, database == 0 ? "" : ", database " + database + ",");

@@ -131,11 +131,10 @@ final class MissingKeys {
         List.of(),
         List.of(IndexCommand.step(create)),
         outcome -> {
-          if (resultOf(outcome) instanceof Result.Replied(ReplyValue.Failure(String line))
-              && line.contains(IndexCommand.INDEX_EXISTS)) {
-            return;
-          }
-          if (end(key, outcome)) {
+          boolean exists =
+              refusalIn(outcome).stream()
+                  .anyMatch(it -> it.message().endsWith(IndexCommand.INDEX_EXISTS));
+          if (!exists && end(key, outcome)) {
             index.aliases().stream()
                 .map(alias -> arguments(IndexCommand.ALIASADD.word(), alias, index.name()))
                 .forEach(add -> send(List.of(), List.of(IndexCommand.step(add)), _ -> {}));
