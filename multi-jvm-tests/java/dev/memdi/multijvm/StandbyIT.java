@@ -27,10 +27,8 @@ class StandbyIT {
   @TempDir Path directory;
 
   private Site site(String name, int shards) {
-    return new Site(
-        3,
-        "memdi.cluster { durability = sync, shards = %d }\nmemdi.node.data = \"%s\""
-            .formatted(shards, directory.resolve(name)));
+    String settings = "memdi.cluster { durability = sync, shards = %d }\nmemdi.node.data = \"%s\"";
+    return new Site(3, node -> settings.formatted(shards, directory.resolve(name + node)));
   }
 
   private Process follow(Site far) throws IOException {

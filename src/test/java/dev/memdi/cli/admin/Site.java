@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -56,7 +57,13 @@ public final class Site implements AutoCloseable {
   private Map<String, String> variables = Map.of();
 
   public Site(int size, String settings) {
-    nodes = RespNode.start(size, settings + "\nmemdi.node.http { enabled = on, port = 0 }");
+    this(size, _ -> settings);
+  }
+
+  public Site(int size, IntFunction<String> settings) {
+    nodes =
+        RespNode.startEach(
+            size, n -> settings.apply(n) + "\nmemdi.node.http { enabled = on, port = 0 }");
     urls =
         IntStream.range(0, size)
             .mapToObj(n -> nodes.cluster().httpUri(n).toString())

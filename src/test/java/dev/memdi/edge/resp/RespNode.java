@@ -215,10 +215,16 @@ public final class RespNode implements AutoCloseable {
   }
 
   public static RespNode start(int nodes, String settings) {
+    return startEach(nodes, _ -> settings);
+  }
+
+  public static RespNode startEach(int nodes, IntFunction<String> settings) {
     return new RespNode(
         MemdiTestKit.start(
             nodes,
-            ConfigFactory.parseString(settings).withFallback(ConfigFactory.parseString(SETTINGS))));
+            node ->
+                ConfigFactory.parseString(settings.apply(node))
+                    .withFallback(ConfigFactory.parseString(SETTINGS))));
   }
 
   /** All connections use TLS. */
