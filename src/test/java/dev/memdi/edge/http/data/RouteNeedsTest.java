@@ -77,6 +77,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
           Map.entry("POST /resp", new Example("/resp", "QUIT\r\n")),
           Map.entry("POST /collections", new Example("/collections", "")),
           Map.entry("POST /strings", new Example("/strings", "")),
+          Map.entry("POST /present", new Example("/present", "")),
           Map.entry("GET /import", new Example("/import")),
           Map.entry("POST /import", new Example("/import", "")),
           Map.entry("POST /revisions", new Example("/revisions?above=7", "")),
@@ -138,6 +139,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
               "POST /cluster/users/{name}",
               new Example("/cluster/users/ada", "{\"rules\":[\"on\"]}")),
           Map.entry("DELETE /cluster/users/{name}", new Example("/cluster/users/ada")),
+          Map.entry("GET /cluster/setup", new Example("/cluster/setup")),
           Map.entry("GET /cluster/settings", new Example("/cluster/settings")),
           Map.entry(
               "PUT /cluster/settings/{key}",
