@@ -69,6 +69,10 @@ public record KeyspacesJson(List<Entry> keyspaces, @OmitIfEmpty List<Unused> unu
           grows ? Optional.of(true) : Optional.empty());
     }
 
+    public boolean isFrozen() {
+      return state.equals("frozen");
+    }
+
     public boolean isLeaderless() {
       return mode.equals("leaderless");
     }

@@ -1,5 +1,6 @@
 package dev.memdi.cli.archive;
 
+import dev.memdi.admin.json.KeyspacesJson;
 import dev.memdi.admin.json.SetupJson;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
@@ -28,6 +29,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Keeps a worker for each keyspace of a cluster, and deletes what retention no longer needs. */
 final class Archiver {
@@ -98,7 +100,12 @@ final class Archiver {
         context.requireCluster(feed.log(LogCursor.NONE).cluster());
         // first, so that no point seems to be of an open cluster
         storeSetup(SetupChanges.read(node));
-        missing = review(KeyspaceList.read(node), missing);
+        List<KeyspacesJson.Entry> listed = KeyspaceList.entries(node);
+        missing = review(KeyspaceList.byFirstShard(listed), missing);
+        listed.stream()
+            .filter(KeyspacesJson.Entry::isFrozen)
+            .flatMap(it -> Stream.ofNullable(workers.get(it.keyspace())))
+            .forEach(KeyspaceWorker::frozen);
         context.log.succeeded(task);
         Thread.sleep(REVIEW_MILLIS);
       } catch (IOException | MalformedBytesException e) {

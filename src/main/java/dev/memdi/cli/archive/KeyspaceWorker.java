@@ -66,6 +66,12 @@ final class KeyspaceWorker {
     notifyAll();
   }
 
+  /** A planned promotion needs a point which shows that the keyspace is still frozen. */
+  synchronized void frozen() {
+    archiver.askForPoint(context.now());
+    notifyAll();
+  }
+
   synchronized void dropped() {
     isPresent = false;
   }

@@ -17,6 +17,7 @@ import dev.memdi.recovery.backup.Part;
 import dev.memdi.search.StoredIndex;
 import java.io.IOException;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -28,19 +29,27 @@ public final class KeyspaceList {
 
   /** Returns the cluster's keyspaces by their first shards. */
   public static SortedMap<Integer, Part.Keyspace> read(NodeClient node) throws IOException {
+    return byFirstShard(entries(node));
+  }
+
+  public static List<KeyspacesJson.Entry> entries(NodeClient node) throws IOException {
     String answer = node.send(Endpoint.KEYSPACES.with("?timeout=15s"));
+    var entries = ClusterCommand.parse(answer, KeyspacesJson.class).keyspaces();
+    if (entries.isEmpty()) {
+      throw new IOException("this is no answer of a memdi node: " + answer.strip());
+    }
+    return entries;
+  }
+
+  public static SortedMap<Integer, Part.Keyspace> byFirstShard(List<KeyspacesJson.Entry> entries) {
     SortedMap<Integer, Part.Keyspace> keyspaces = new TreeMap<>();
-    for (KeyspacesJson.Entry entry :
-        ClusterCommand.parse(answer, KeyspacesJson.class).keyspaces()) {
+    for (KeyspacesJson.Entry entry : entries) {
       // Every cluster has the default keyspace, so a restore needs none of its settings.
       boolean isDefault = entry.keyspace().equals(Keyspace.DEFAULT);
       keyspaces.put(
           entry.firstShard(),
           new Part.Keyspace(
               entry.keyspace(), entry.shards(), isDefault ? new TreeMap<>() : settings(entry)));
-    }
-    if (keyspaces.isEmpty()) {
-      throw new IOException("this is no answer of a memdi node: " + answer.strip());
     }
     return keyspaces;
   }

@@ -12,7 +12,7 @@ import dev.memdi.cli.migration.RemoteKeyspace;
  * @param segment of the last point that the keyspace has equalled; 0 before the first
  * @param millis the time of that point
  * @param revision the highest of its shards
- * @param frozen whether the source was frozen then
+ * @param frozen whether the source was frozen then; after a promotion, whether no write is lost
  */
 record Marker(
     State state,
@@ -51,6 +51,10 @@ record Marker(
 
   Marker in(State other) {
     return new Marker(other, run, cluster, segment, millis, revision, frozen);
+  }
+
+  Marker promoted(boolean hasEveryWrite) {
+    return new Marker(State.PROMOTED, run, cluster, segment, millis, revision, hasEveryWrite);
   }
 
   /** Returns when it is committed, after all earlier steps. */

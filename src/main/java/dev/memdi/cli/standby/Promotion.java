@@ -37,7 +37,7 @@ final class Promotion {
   /** A running command that has reached no point for this long may never do so. */
   private static final long PATIENCE_MILLIS = 60_000;
 
-  /** An archiver takes a point every ten seconds, by default. */
+  /** An archiver takes a point of a frozen keyspace every five seconds. */
   private static final long FREEZE_MILLIS = 20_000;
 
   private static final int MAX_FAILURES = 3;
@@ -52,6 +52,9 @@ final class Promotion {
 
   /** The keyspaces that this command has brought as far as the archive allows, with that time. */
   private final Map<String, Long> finished = new HashMap<>();
+
+  /** For each keyspace, the last segment that the archive had when this command first looked. */
+  private final Map<String, Long> earlierSegments = new HashMap<>();
 
   Promotion(StandbyContext context, boolean acceptsLoss) {
     this.context = context;
@@ -110,7 +113,7 @@ final class Promotion {
       Set<String> behind = readMarkers();
       List<String> markers = writers.values().stream().map(ImportWriter::marker).toList();
       long now = System.currentTimeMillis();
-      changedAt = markers.equals(seen) ? changedAt : now;
+      changedAt = markers.equals(seen) && !behind.isEmpty() ? changedAt : now;
       seen = markers;
       Set<String> open = new TreeSet<>(writers.keySet());
       open.addAll(finished.keySet());
@@ -121,8 +124,9 @@ final class Promotion {
           && now > begun + FREEZE_MILLIS
           && behind.stream().noneMatch(open::contains)) {
         throw new IOException(
-            ("the archive does not show that keyspace %s is frozen, so it may lack writes. Run memdi keyspace"
-                    + " freeze at the source while its archiver runs. If the source is lost, add --accept-loss")
+            ("no new point shows that keyspace %s is frozen, so the archive may lack writes. Run memdi keyspace"
+                    + " freeze at the source while its archiver runs, and check the clocks of both sites."
+                    + " If the source is lost, add --accept-loss")
                 .formatted(String.join(", ", open)));
       } else if (!behind.isEmpty()
           && now > Math.min(changedAt + SILENCE_MILLIS, begun + PATIENCE_MILLIS)) {
@@ -149,7 +153,20 @@ final class Promotion {
 
   private boolean isFinal(String keyspace) {
     Marker marker = markerOf(keyspace);
-    return acceptsLoss || marker.frozen() || marker.state() == Marker.State.PROMOTED;
+    return acceptsLoss
+        || marker.state() == Marker.State.PROMOTED
+        || hasEveryWrite(keyspace, marker);
+  }
+
+  /**
+   * The point must be newer than this command, or writes may have followed a thaw. Its time may
+   * come from a clock that is ahead, and its upload may be late, so both must be new.
+   */
+  private boolean hasEveryWrite(String keyspace, Marker marker) {
+    return marker.frozen()
+        && (marker.state() == Marker.State.PROMOTED
+            || (marker.millis() > begun
+                && marker.segment() > earlierSegments.getOrDefault(keyspace, Long.MAX_VALUE)));
   }
 
   /** Returns the keyspaces that lack a point of the archive. */
@@ -171,6 +188,10 @@ final class Promotion {
       Marker marker = Marker.of(writer);
       if (marker.cluster().equals(context.cluster())) {
         writers.put(name, writer);
+        if (!acceptsLoss && marker.segment() > 0 && !earlierSegments.containsKey(name)) {
+          earlierSegments.put(
+              name, PointFollower.lastSegment(context.store(), name, marker.segment()));
+        }
         var _ = isAtLastPoint(name, marker) ? behind.remove(name) : behind.add(name);
       } else if (name.equals(Keyspace.DEFAULT)) {
         throw new IOException(
@@ -188,6 +209,7 @@ final class Promotion {
       case CHANGING -> false;
       case AT_POINT ->
           (marker.millis() > begun && !marker.frozen())
+              || hasEveryWrite(keyspace, marker)
               || PointFollower.isLast(context.store(), keyspace, marker.segment(), marker.millis())
               || (acceptsLoss && finished.getOrDefault(keyspace, 0L) == marker.millis());
     };
@@ -199,7 +221,7 @@ final class Promotion {
       Marker marker = Marker.of(each.getValue());
       String before = each.getValue().marker();
       try {
-        marker.in(Marker.State.PROMOTED).write(each.getValue());
+        marker.promoted(hasEveryWrite(each.getKey(), marker)).write(each.getValue());
       } catch (ImportException e) {
         if (Marker.writer(RemoteKeyspace.find(context.node(), each.getKey()))
             .marker()

@@ -94,8 +94,7 @@ final class Standby implements AutoCloseable {
     context.requireClosed(context.wanted(), present);
     Optional<Boolean> isStandby = StandbyContext.isStandby(present);
     var keyspaces = context.keyspaces().values();
-    boolean isFrozen =
-        keyspaces.stream().allMatch(it -> it.isLeaderless() || it.state().equals("frozen"));
+    boolean isFrozen = keyspaces.stream().allMatch(it -> it.isLeaderless() || it.isFrozen());
     if (isStandby.equals(Optional.of(false)) && !(saved.isPresent() && isFrozen)) {
       throw context.promoted();
     } else if (!isStandby.orElse(false)) {

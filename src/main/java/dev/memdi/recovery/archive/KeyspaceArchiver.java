@@ -78,6 +78,7 @@ public final class KeyspaceArchiver {
   private int pointFailures;
   private int baseFailures;
   private long coveredAt;
+  private boolean needsPoint; // also without writes
   private boolean awaitsBase; // since it was asked for, until its point is in a segment
 
   /** Resumes after the last segment of an archive. */
@@ -148,9 +149,15 @@ public final class KeyspaceArchiver {
     if (nextBase == null && now >= baseAt && number - storedUpTo <= MAX_WAITING && needsBase()) {
       return Task.BASE;
     }
-    return chain != null && chain.hasWritesAfter(chain.latest().state().cursor())
+    return chain != null && (needsPoint || chain.hasWritesAfter(chain.latest().state().cursor()))
         ? Task.POINT
         : Task.NONE;
+  }
+
+  /** Makes one point due at once, even if it equals the last one. */
+  public void askForPoint(long now) {
+    needsPoint = true;
+    pointAt = Math.min(pointAt, now);
   }
 
   private boolean needsBase() {
@@ -179,6 +186,7 @@ public final class KeyspaceArchiver {
    */
   public void opened(RestorePoint point, OptionalLong baseId, long askedAt) {
     pointAt = askedAt + policy.every().toMillis();
+    needsPoint = false;
     awaitsBase = baseId.isPresent();
     sawClockAhead |= point.millis() > askedAt + MAX_SKEW_MILLIS;
     if (sawClockAhead && lastMillis > Math.max(point.millis(), askedAt) + MAX_SKEW_MILLIS) {

@@ -85,6 +85,18 @@ public final class PointFollower implements AutoCloseable {
     }
   }
 
+  /** The number of the last segment that follows one without a gap. */
+  public static long lastSegment(ArchiveStore store, String keyspace, long from)
+      throws IOException {
+    for (long number = from; ; number++) {
+      try {
+        store.read(ObjectNames.segment(keyspace, number + 1)).close();
+      } catch (ArchiveStore.MissingException _) {
+        return number;
+      }
+    }
+  }
+
   private static @Nullable ArchiveObject find(ArchiveStore store, String keyspace, long segment)
       throws IOException {
     String name = ObjectNames.segment(keyspace, segment);

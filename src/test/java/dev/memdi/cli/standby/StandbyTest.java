@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.Ports;
 import dev.memdi.cli.admin.KeyspaceCommand;
 import dev.memdi.cli.admin.Site;
+import dev.memdi.cli.archive.ArchiveCommand;
 import dev.memdi.cli.backup.RestoreCommand;
 import dev.memdi.command.KeyspaceState;
 import dev.memdi.command.RandomState;
@@ -93,6 +94,34 @@ class StandbyTest {
         }
       }
       grown.assertSameAs(near.state(), "after the way back");
+    }
+  }
+
+  @Test
+  void aPlannedMoveTrustsNoPointOfAnEarlierFreeze() {
+    try (Site near = new Site(1, "");
+        Site far = new Site(1, "")) {
+      near.call("SET early 1");
+      near.succeed(new KeyspaceCommand(), "freeze", "default");
+      try (var _ = near.archive(file("near"), "1h");
+          var _ = far.start(new StandbyCommand(), file("near"))) {
+        await(far, "GET early", "1");
+      }
+      near.succeed(new KeyspaceCommand(), "thaw", "default");
+      near.call("SET late 1");
+      near.succeed(new KeyspaceCommand(), "freeze", "default");
+
+      try (var standby = far.start(new StandbyCommand(), file("near"))) {
+        standby.awaitOutput("default: at the point");
+        assertThat(far.fail(new StandbyCommand(), file("near"), "--promote"))
+            .contains("while its archiver runs");
+        try (var _ = near.start(new ArchiveCommand(), file("near"), "--every", "1h")) {
+          await(far, "GET late", "1"); // so the promotion needs a point without new writes
+          assertThat(far.succeed(new StandbyCommand(), file("near"), "--promote"))
+              .contains("with every write")
+              .doesNotContain("so this command does");
+        }
+      }
     }
   }
 
