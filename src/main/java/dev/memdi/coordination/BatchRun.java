@@ -1,5 +1,6 @@
 package dev.memdi.coordination;
 
+import dev.memdi.api.Answers;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Outcome;
@@ -83,6 +84,7 @@ final class BatchRun implements MergedTable.Shards {
     this.startMillis = context.host().millis();
     this.table = new MergedTable(this);
     this.executor = new BatchExecutor(table, context.scripts(), this::mustStop);
+    executor.timer().runBy(context.host()::nanos);
   }
 
   /**
@@ -112,6 +114,9 @@ final class BatchRun implements MergedTable.Shards {
     isBounded = true;
     maxSteps = onLoop ? CoordinatorLimits.LOOP_STEPS : CoordinatorLimits.PIPELINED_STEPS;
     executor.limitTo(maxSteps, onLoop);
+    if (onLoop) {
+      executor.timer().runBy(null);
+    }
   }
 
   /** Makes the run continue from the writes of the batches in flight. */
@@ -171,6 +176,10 @@ final class BatchRun implements MergedTable.Shards {
       executor.nextMustNotWrite(request::scriptMayWrite);
     }
     Outcome outcome = executor.execute(request.exec.steps(), currentBounds(), request.allowance);
+    List<Answers.SlowStep> slow = executor.timer().take(request.id.sequence());
+    if (!slow.isEmpty()) {
+      context.host().reportSlow(request.replyTo, slow);
+    }
     long size = SizeEstimate.of(outcome);
     // A retry can run a read again, so its large answer need not be logged.
     boolean logs =

@@ -406,7 +406,14 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
               .with(Request.Patience.LONG_COMMANDS);
       ActorRef<Command> self = getContext().getSelf();
       Submission submission =
-          new Submission(request, onThread(whenDone)).onBusy(() -> self.tell(new ShardBusy(shard)));
+          new Submission(request, onThread(whenDone))
+              .with(
+                  new Submission.Observer() {
+                    @Override
+                    public void isDelayed() {
+                      self.tell(new ShardBusy(shard));
+                    }
+                  });
       setup.shards.get(shard).session.tell(new ShardSession.Submit(submission));
     }
 
@@ -494,6 +501,16 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
       outcomes.forEach(
           (request, outcome) -> answers.add(request.replyTo, request.id.sequence(), outcome));
       answers.send();
+    }
+
+    @Override
+    public void reportSlow(ActorRef<Answers> edge, List<Answers.SlowStep> steps) {
+      setup.delivery.reportSlow(edge, setup.firstShard + home, steps);
+    }
+
+    @Override
+    public long nanos() {
+      return setup.clock.nanos();
     }
 
     @Override

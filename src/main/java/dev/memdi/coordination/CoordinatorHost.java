@@ -8,6 +8,7 @@ import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.store.PublishedTable;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -93,7 +94,14 @@ interface CoordinatorHost {
     return false;
   }
 
+  /** See {@link dev.memdi.store.AnswerDelivery#reportSlow}. Any thread may call it. */
+  default void reportSlow(ActorRef<Answers> edge, List<Answers.SlowStep> steps) {}
+
   long millis();
+
+  default long nanos() {
+    return millis() * 1_000_000;
+  }
 
   /** The wall clock. */
   long epochMicros();

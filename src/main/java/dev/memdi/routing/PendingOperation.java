@@ -1,5 +1,6 @@
 package dev.memdi.routing;
 
+import dev.memdi.api.Answers;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
@@ -13,6 +14,8 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +62,7 @@ final class PendingOperation {
   private Runnable release = () -> {};
   private @Nullable Refusal withdrawal;
   private @Nullable Outcome asRead;
+  private @Nullable SortedMap<Integer, SlowExecution> slow; // by position
 
   PendingOperation(Submission submission, int bytes, SessionWindow.Size size, long now) {
     Request request = submission.request();
@@ -291,7 +295,19 @@ final class PendingOperation {
     asRead = outcome;
   }
 
+  /** Each replica and each attempt may report the same step. The longest run counts. */
+  void ranSlowly(Answers.SlowStep step) {
+    slow = slow == null ? new TreeMap<>() : slow;
+    slow.merge(
+        step.position(),
+        SlowExecution.of(operation(), step.position(), step.nanos()),
+        (known, next) -> new SlowExecution(known.words(), Math.max(known.nanos(), next.nanos())));
+  }
+
   void end(Outcome outcome) {
+    if (slow != null) {
+      slow.values().forEach(submission.observer()::ranSlowly);
+    }
     submission.complete(outcome);
     joined.forEach(retry -> retry.complete(outcome));
     releaseReservation();

@@ -214,6 +214,9 @@ final class SessionCore {
         withdrew |= outcome == null;
       }
     }
+    for (Answers.SlowStep step : answers.slowSteps()) {
+      Optional.ofNullable(requests.awaiting(step.sequence())).ifPresent(it -> it.ranSlowly(step));
+    }
     switch (answers.progress()) {
       case null -> {}
       case QUEUE -> reported(Progress.QUEUE, now);
@@ -231,7 +234,7 @@ final class SessionCore {
           case LOCK -> requests.writes();
           case LONG_COMMAND, TRANSFER -> requests.all();
         };
-    delayed.forEach(each -> each.submission().whenBusy().run());
+    delayed.forEach(each -> each.submission().observer().isDelayed());
   }
 
   private void onOutcome(PendingOperation pending, Outcome outcome, long now) {

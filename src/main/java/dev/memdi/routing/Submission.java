@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * @param shard the shard of all its keys if the sender has checked that, or else {@link #ANY_SHARD}
  * @param givesUp whether the client has left. It is called on any thread while a client pause holds
  *     the request, or once it has waited for its timeout without being sent. It is then refused.
- * @param whenBusy runs whenever the shard reports that long work delays the request
  * @param whenDone receives the outcome, exactly once
  */
 public record Submission(
@@ -29,9 +28,20 @@ public record Submission(
     Pacing pacing,
     Purpose purpose,
     BooleanSupplier givesUp,
-    Runnable whenBusy,
+    Observer observer,
     Consumer<Outcome> whenDone) {
   public static final int ANY_SHARD = -1;
+
+  /** Learns what the shard reports of a request, on the session's thread. */
+  public interface Observer {
+    Observer NONE = new Observer() {};
+
+    /** Long work delays the request. It is called for each report. */
+    default void isDelayed() {}
+
+    /** It is called once for each slow step, just before the request gets its outcome. */
+    default void ranSlowly(SlowExecution execution) {}
+  }
 
   /** Decides how strictly a large write is checked against the free heap. */
   public enum Purpose {
@@ -50,7 +60,15 @@ public record Submission(
 
   /** A submission with the default options. */
   public Submission(Request request, Consumer<Outcome> whenDone) {
-    this(request, null, ANY_SHARD, Pacing.ORDERED, Purpose.CLIENT, () -> false, () -> {}, whenDone);
+    this(
+        request,
+        null,
+        ANY_SHARD,
+        Pacing.ORDERED,
+        Purpose.CLIENT,
+        () -> false,
+        Observer.NONE,
+        whenDone);
   }
 
   /** A control request without keys. Only {@link #onOutcome} reveals its outcome. */
@@ -64,44 +82,44 @@ public record Submission(
   }
 
   public Submission inShard(int known) {
-    return new Submission(request, control, known, pacing, purpose, givesUp, whenBusy, whenDone);
+    return new Submission(request, control, known, pacing, purpose, givesUp, observer, whenDone);
   }
 
   /** A control request stays only with its own operation. */
   public Submission with(Operation other) {
     ControlRequest kept = control != null && other.equals(operation()) ? control : null;
     return new Submission(
-        request.of(other), kept, shard, pacing, purpose, givesUp, whenBusy, whenDone);
+        request.of(other), kept, shard, pacing, purpose, givesUp, observer, whenDone);
   }
 
   public Submission with(ControlRequest other) {
-    return new Submission(request, other, shard, pacing, purpose, givesUp, whenBusy, whenDone);
+    return new Submission(request, other, shard, pacing, purpose, givesUp, observer, whenDone);
   }
 
   public Submission within(Duration timeout) {
     return new Submission(
-        request.within(timeout), control, shard, pacing, purpose, givesUp, whenBusy, whenDone);
+        request.within(timeout), control, shard, pacing, purpose, givesUp, observer, whenDone);
   }
 
   public Submission with(Pacing other) {
-    return new Submission(request, control, shard, other, purpose, givesUp, whenBusy, whenDone);
+    return new Submission(request, control, shard, other, purpose, givesUp, observer, whenDone);
   }
 
   public Submission with(Purpose other) {
-    return new Submission(request, control, shard, pacing, other, givesUp, whenBusy, whenDone);
+    return new Submission(request, control, shard, pacing, other, givesUp, observer, whenDone);
   }
 
   public Submission abandonedIf(BooleanSupplier hasLeft) {
-    return new Submission(request, control, shard, pacing, purpose, hasLeft, whenBusy, whenDone);
+    return new Submission(request, control, shard, pacing, purpose, hasLeft, observer, whenDone);
   }
 
-  public Submission onBusy(Runnable observer) {
-    return new Submission(request, control, shard, pacing, purpose, givesUp, observer, whenDone);
+  public Submission with(Observer other) {
+    return new Submission(request, control, shard, pacing, purpose, givesUp, other, whenDone);
   }
 
   /** Replaces the callback, and keeps every option. */
   public Submission onOutcome(Consumer<Outcome> callback) {
-    return new Submission(request, control, shard, pacing, purpose, givesUp, whenBusy, callback);
+    return new Submission(request, control, shard, pacing, purpose, givesUp, observer, callback);
   }
 
   public Submission mapOutcome(UnaryOperator<Outcome> mapping) {

@@ -46,6 +46,13 @@ public final class AnswerBatcher {
     ofLast.add(new Answers.Answer(sequence, outcome));
   }
 
+  /** See {@link AnswerDelivery#reportSlow}. */
+  void reportSlow(ActorRef<Answers> requester, List<Answers.SlowStep> steps) {
+    if (!steps.isEmpty()) {
+      delivery.reportSlow(requester, shard, steps);
+    }
+  }
+
   /** Sends all answers, in the order in which the requesters first appeared. */
   public void send() {
     byRequester.forEach(this::send);

@@ -1,6 +1,8 @@
 package dev.memdi.store;
 
+import dev.memdi.api.Answers;
 import dev.memdi.api.codec.Allowance;
+import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Delivers answers to requesters, which may be on other nodes and may get large ones. */
@@ -17,6 +19,11 @@ public interface AnswerDelivery {
    */
   default boolean ignores(ActorRef<?> requester, long sequence, long allowance) {
     return false;
+  }
+
+  /** Tells a requester of slow steps, if its release knows such a report. */
+  default void reportSlow(ActorRef<Answers> to, int shard, List<Answers.SlowStep> steps) {
+    deliver(to, Answers.ofSlowSteps(shard, steps), 32 * steps.size());
   }
 
   private static <T> void tell(ActorRef<T> to, T message, int sizeEstimate) {

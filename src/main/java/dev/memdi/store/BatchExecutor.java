@@ -99,6 +99,10 @@ public final class BatchExecutor {
     this.executor = new WriteExecutor(StoreRules.SOUND, table, history, this::script);
   }
 
+  public StepTimer timer() {
+    return executor.transaction().budget().timer;
+  }
+
   /** Lets all scripts together use only these steps: see {@link ScriptKeys#stepsLeft}. */
   public void limitTo(long steps, boolean onEventLoop) {
     this.onEventLoop = onEventLoop;

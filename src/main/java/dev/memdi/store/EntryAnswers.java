@@ -94,10 +94,18 @@ final class EntryAnswers implements StateMachine.OutcomeListener {
 
   @Override
   public void answered(int burst, long sequence, Outcome outcome) {
+    List<Answers.SlowStep> slow = state.budget().timer.take(sequence);
     if (isLocal(burst)) {
+      if (!slow.isEmpty()) {
+        session.orElseThrow().answers().accept(Answers.ofSlowSteps(shard, slow));
+      }
       addForSession(sequence, outcome);
     } else if (!isLeftToFollower(burst, outcome)) {
-      requester(burst).ifPresent(requester -> replies.add(requester, sequence, outcome));
+      requester(burst)
+          .ifPresent(requester -> {
+            replies.reportSlow(requester, slow);
+            replies.add(requester, sequence, outcome);
+          });
     }
   }
 

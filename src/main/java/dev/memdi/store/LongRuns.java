@@ -1,5 +1,6 @@
 package dev.memdi.store;
 
+import dev.memdi.api.Clock;
 import dev.memdi.config.Settings;
 import java.time.Duration;
 import java.util.HashMap;
@@ -26,6 +27,7 @@ final class LongRuns {
 
   private final ActorContext<Store.Command> context;
   private final TimerScheduler<Store.Command> timers;
+  private final Clock clock;
   private final LoopBudget budget;
   private final long loopWork;
   private final PublishedTable table;
@@ -35,11 +37,13 @@ final class LongRuns {
   LongRuns(
       ActorContext<Store.Command> context,
       TimerScheduler<Store.Command> timers,
+      Clock clock,
       LoopBudget budget,
       long loopWork,
       PublishedTable table) {
     this.context = context;
     this.timers = timers;
+    this.clock = clock;
     this.budget = budget;
     this.loopWork = loopWork;
     this.table = table;
@@ -69,6 +73,7 @@ final class LongRuns {
 
   /** Completes the work on another thread. The store then gets {@link Store.Returned}. */
   void lend(Runnable work, Runnable then) {
+    budget.timer.runBy(clock::nanos);
     lent = true;
     table.setBusy(true);
     if (!timers.isTimerActive(Store.BusyTimer.class)) {
@@ -89,6 +94,7 @@ final class LongRuns {
 
   void returned() {
     lent = false;
+    budget.timer.runBy(null);
     budget.end();
   }
 

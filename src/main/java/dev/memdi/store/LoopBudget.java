@@ -36,6 +36,9 @@ public final class LoopBudget {
     }
   }
 
+  /** Times the steps of the runs. It is here because all that do their work have the budget. */
+  final StepTimer timer = new StepTimer();
+
   private long left = Long.MAX_VALUE;
   private boolean onLoop;
   private boolean hasTurn;

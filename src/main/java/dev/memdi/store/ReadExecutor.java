@@ -294,7 +294,12 @@ final class ReadExecutor {
       postpone(replyTo, one, at, assurance, arrived);
       askForTurn();
     } else {
-      answer(replyTo, one, outcome(one, at, assurance), arrived, late);
+      StepTimer timer = state.budget().timer;
+      timer.start();
+      Outcome outcome = outcome(one, at, assurance);
+      timer.lap(0); // of a read without parts
+      replies.reportSlow(replyTo, timer.take(one.sequence()));
+      answer(replyTo, one, outcome, arrived, late);
     }
   }
 

@@ -79,6 +79,7 @@ final class StepExecutor {
     long answered = 0;
     long large = 0; // a part of these
     Step previous = null;
+    transaction.budget().timer.start();
     for (Step step : write.steps()) {
       Optional<Result> failure = Step.failNext(write.steps(), results);
       if (failure.isPresent()) {
@@ -98,6 +99,7 @@ final class StepExecutor {
             case Outcome.Refused refused -> new Result.Failed(refused.refusal());
             case Outcome.Unknown unknown -> throw new IllegalStateException(unknown.why());
           };
+      transaction.budget().timer.lap(results.size());
       if (result instanceof Result.Failed(Refusal.TooLarge excess)
           && excess.kind() == RefusalKind.LARGE_MEMORY) {
         long limit = transaction.memory().limit();

@@ -280,7 +280,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
     this.searches =
         new SearchReads(state, table, indexes, bounds, task -> self.tell(new Run(task)));
     this.longRuns =
-        new LongRuns(context, timers, state.budget(), bounds.loopWork(), publishedTable);
+        new LongRuns(context, timers, clock, state.budget(), bounds.loopWork(), publishedTable);
     this.reads = new ReadExecutor(state, bounds, replies, expiry, searches, clock, table, longRuns);
     this.lockProgress =
         new LockProgress(

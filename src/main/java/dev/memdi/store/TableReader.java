@@ -98,13 +98,16 @@ final class TableReader {
           case Operation.GetMany(List<Key> keys) ->
               Objects.requireNonNull(
                   Allowance.many(keys, key -> get(key, shardTime), allowed, answerBytes));
-          case Operation.ReadEach(List<Operation.Read> reads) ->
-              Objects.requireNonNull(
-                  Allowance.many(
-                      reads,
-                      each -> read(each, shardTime, pageBytes, answerBytes, Long.MAX_VALUE),
-                      allowed,
-                      answerBytes));
+          case Operation.ReadEach(List<Operation.Read> reads) -> {
+            int[] position = {0};
+            Function<Operation.Read, @Nullable Result> timed =
+                each -> {
+                  Result one = read(each, shardTime, pageBytes, answerBytes, Long.MAX_VALUE);
+                  budget.timer.lap(position[0]++);
+                  return one;
+                };
+            yield Objects.requireNonNull(Allowance.many(reads, timed, allowed, answerBytes));
+          }
           case Operation.Scan _, Operation.Names _ ->
               scan(read, table.keys(), cells, shardTime, expiryTime(shardTime), pageBytes, budget);
           case Operation.Elements elements ->

@@ -9,7 +9,9 @@ import { millis } from './units.js';
 const ENTRIES = '200';
 const CLOCK = { hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' };
 
-const showRows = list(byId('slow-rows'), () => row('', 'number', 'words', 'roomy'));
+const [showRows, showWaits] = ['slow-rows', 'waited-rows'].map((id) =>
+  list(byId(id), () => row('', 'number', 'words', 'roomy')),
+);
 
 /** As it can be typed at the prompt. */
 const quoted = (text) => (/^[!#-&(-~]+$/.test(text) ? text : format({ kind: '$', text }));
@@ -23,12 +25,15 @@ function rowOf([id, second, micros, words, address, name]) {
 export async function openSlowLog() {
   byId('slow').setAttribute('aria-busy', 'true');
   try {
-    const [{ node: own }, entries] = await Promise.all([
+    const read = (log) => replyTo(rights.keyspaces[0]?.keyspace, ['SLOWLOG', log, ENTRIES]);
+    const [{ node: own }, entries, waits] = await Promise.all([
       json('status'),
-      replyTo(rights.keyspaces[0]?.keyspace, ['SLOWLOG', 'GET', ENTRIES]),
+      read('GET'),
+      read('WAITING').catch(() => []), // a user's rules may name only GET
     ]);
     say(byId('slow-title'), `Slow log of ${own}`);
     showRows(entries.map(rowOf), ({ id }) => id);
+    showWaits(waits.map(rowOf), ({ id }) => id);
     const limit = 'CONFIG GET slowlog-log-slower-than shows the limit in microseconds.';
     say(byId('slow-news'), entries.length ? '' : `No command was slow. ${limit}`);
     const others = (await json('cluster')).nodes.filter(({ node, http }) => node !== own && http);

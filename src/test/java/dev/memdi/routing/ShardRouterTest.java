@@ -185,7 +185,7 @@ class ShardRouterTest {
             .with(Pacing.WAIT)
             .with(Submission.Purpose.RESTORE)
             .abandonedIf(() -> true)
-            .onBusy(() -> {});
+            .with(new Submission.Observer() {});
 
     new CreatedRouter(router).submit(sent);
 

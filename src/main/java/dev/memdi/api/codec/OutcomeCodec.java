@@ -96,6 +96,30 @@ public final class OutcomeCodec {
     return new Answers(shard, answers, progress);
   }
 
+  public static void writeSlowSteps(Answers report, ByteWriter out) {
+    out.putVarint(report.shard());
+    out.putList(
+        report.slowSteps(),
+        step -> {
+          out.putSigned(step.sequence());
+          out.putVarint(step.position());
+          out.putSigned(step.nanos());
+        });
+  }
+
+  public static Answers readSlowSteps(ByteReader in) {
+    int shard = (int) in.takeUpTo(Integer.MAX_VALUE, "a shard");
+    return Answers.ofSlowSteps(
+        shard,
+        in.takeList(
+            "slow steps",
+            () ->
+                new Answers.SlowStep(
+                    in.takeSigned(),
+                    (int) in.takeUpTo(Integer.MAX_VALUE, "a position"),
+                    in.takeSigned())));
+  }
+
   private static void putAssurance(Assurance assurance, ByteWriter out) {
     switch (assurance) {
       case Assurance.Acknowledged(Ack reached) -> out.putByte(tagOf(reached));

@@ -44,6 +44,8 @@ public enum Feature {
   RELAYED_MESSAGES(12),
   /** A standby refuses the writes of clients, and takes patches of collections. */
   STANDBY(12),
+  /** A shard tells an edge which steps of its requests were slow. */
+  SLOW_STEPS(12),
   /** Nodes tell each other their health, and a sick primary is replaced. */
   NODE_HEALTH(12);
 

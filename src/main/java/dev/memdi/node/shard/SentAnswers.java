@@ -2,11 +2,13 @@ package dev.memdi.node.shard;
 
 import dev.memdi.api.Answers;
 import dev.memdi.api.codec.Allowance;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.store.AnswerDelivery;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntSupplier;
 import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -18,11 +20,16 @@ final class SentAnswers implements AnswerDelivery {
   private final AnswerDelivery transport;
   private final ToLongFunction<ActorRef<?>> bytesInFlight;
   private final MemoryAccount account;
+  private final IntSupplier level; // of the cluster
   private final long hugeBytes;
   private final Map<ActorRef<?>, List<Long>> latestHuge = new ConcurrentHashMap<>(); // sequences
 
   SentAnswers(
-      AnswerDelivery transport, ToLongFunction<ActorRef<?>> bytesInFlight, MemoryAccount account) {
+      AnswerDelivery transport,
+      ToLongFunction<ActorRef<?>> bytesInFlight,
+      MemoryAccount account,
+      IntSupplier level) {
+    this.level = level;
     this.transport = transport;
     this.bytesInFlight = bytesInFlight;
     this.account = account;
@@ -37,6 +44,13 @@ final class SentAnswers implements AnswerDelivery {
       latestHuge.put(
           to, sent.answers().stream().map(it -> Allowance.without(it.sequence())).toList());
       latestHuge.keySet().removeIf(edge -> bytesInFlight.applyAsLong(edge) == 0);
+    }
+  }
+
+  @Override
+  public void reportSlow(ActorRef<Answers> to, int shard, List<Answers.SlowStep> steps) {
+    if (to.path().address().hasLocalScope() || Feature.SLOW_STEPS.isIn(level.getAsInt())) {
+      transport.reportSlow(to, shard, steps);
     }
   }
 

@@ -224,7 +224,10 @@ public final class ShardSpawner {
 
   private SentAnswers answers() {
     return new SentAnswers(
-        sender::send, sender::bytesInFlight, MemoryAccount.of(context.getSystem()));
+        sender::send,
+        sender::bytesInFlight,
+        MemoryAccount.of(context.getSystem()),
+        parts.limits()::usableLevel);
   }
 
   private CoordinatorActor.Setup coordinators(Keyspace keyspace, List<NodeSession> sessions) {

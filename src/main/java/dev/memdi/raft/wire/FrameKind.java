@@ -37,6 +37,7 @@ enum FrameKind {
   SUSPECT_LOG_ANSWER("v2"),
   REJECTED_BURST("x1"),
   ANSWERS("a1"),
+  SLOW_STEPS("a2"),
   CHANGES("e1"),
 
   /** Changes together with their causes. */

@@ -94,7 +94,8 @@ public final class WireSerializer extends SerializerWithStringManifest
   private static FrameKind kindOf(Object message) {
     return switch (message) {
       case RemoteMessage remote -> kindOfRemote(remote);
-      case Answers _ -> FrameKind.ANSWERS;
+      case Answers answers ->
+          answers.slowSteps().isEmpty() ? FrameKind.ANSWERS : FrameKind.SLOW_STEPS;
       case Changes changes ->
           ChangesCodec.tellsCauses(changes) ? FrameKind.CHANGES_WITH_CAUSES : FrameKind.CHANGES;
       default -> throw new IllegalArgumentException("no frame holds a " + message.getClass());
@@ -142,6 +143,8 @@ public final class WireSerializer extends SerializerWithStringManifest
     FrameWriter out = new FrameWriter();
     switch (message) {
       case RemoteMessage remote -> write(remote, out);
+      case Answers report when !report.slowSteps().isEmpty() ->
+          OutcomeCodec.writeSlowSteps(report, out.head());
       case Answers answers -> OutcomeCodec.writeAnswers(answers, out.head());
       case Changes changes -> ChangesCodec.write(changes, out.head());
       default -> throw new IllegalArgumentException("no frame holds a " + message.getClass());
@@ -216,6 +219,7 @@ public final class WireSerializer extends SerializerWithStringManifest
       case SUSPECT_LOG_ANSWER -> ElectionCodec.readAnswer(head, false);
       case REJECTED_BURST -> ReplicaCodec.readRejected(head);
       case ANSWERS -> OutcomeCodec.readAnswers(head);
+      case SLOW_STEPS -> OutcomeCodec.readSlowSteps(head);
       case CHANGES -> ChangesCodec.read(head, false);
       case CHANGES_WITH_CAUSES -> ChangesCodec.read(head, true);
     };

@@ -38,6 +38,7 @@ import dev.memdi.routing.OutcomeCollector;
 import dev.memdi.routing.OutcomeCollector.Part;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
+import dev.memdi.routing.SlowExecution;
 import dev.memdi.routing.Submission;
 import dev.memdi.routing.search.IndexReads;
 import java.time.Duration;
@@ -67,11 +68,12 @@ public final class GuardedRouter implements Router {
   private final boolean allDatabases;
   private final boolean checksCommands;
   private final RequestChecks checks;
+  private final LongCommandLog log;
   private volatile @Nullable GuardedRouter lastPinned; // saves an allocation for each batch
 
   /** {@code limits} returns the limits in force; they can change while the node runs. */
   public GuardedRouter(Router router, Caller caller, AuditLog audit, Supplier<Limits> limits) {
-    this(router, caller, audit, limits, false, true);
+    this(router, caller, audit, limits, false, true, _ -> {});
   }
 
   private GuardedRouter(
@@ -80,7 +82,8 @@ public final class GuardedRouter implements Router {
       AuditLog audit,
       Supplier<Limits> limits,
       boolean allDatabases,
-      boolean checksCommands) {
+      boolean checksCommands,
+      Consumer<SlowExecution> whenSlow) {
     this.checksCommands = checksCommands;
     this.allDatabases = allDatabases;
     this.router = router;
@@ -88,6 +91,7 @@ public final class GuardedRouter implements Router {
     this.audit = audit;
     this.limits = limits;
     this.checks = new RequestChecks(router, caller, audit, limits, allDatabases, checksCommands);
+    this.log = new LongCommandLog(caller, () -> router.keyspace().name(), whenSlow);
   }
 
   /** The checks of this guard, for an edge that must know their result before it submits. */
@@ -97,12 +101,13 @@ public final class GuardedRouter implements Router {
 
   /** Returns a guard of the same keyspace for another caller. */
   public GuardedRouter of(Caller other) {
-    return new GuardedRouter(router, other, audit, limits, allDatabases, checksCommands);
+    return new GuardedRouter(
+        router, other, audit, limits, allDatabases, checksCommands, log.next());
   }
 
   /** Returns a guard that also accepts the stored keys of other databases than 0. */
   public GuardedRouter allDatabases() {
-    return new GuardedRouter(router, caller, audit, limits, true, checksCommands);
+    return new GuardedRouter(router, caller, audit, limits, true, checksCommands, log.next());
   }
 
   /**
@@ -110,7 +115,12 @@ public final class GuardedRouter implements Router {
    * may use the steps of another: {@code SETEX} needs no permission for {@code SET}.
    */
   public GuardedRouter ofCheckedCommands() {
-    return new GuardedRouter(router, caller, audit, limits, allDatabases, false);
+    return new GuardedRouter(router, caller, audit, limits, allDatabases, false, log.next());
+  }
+
+  /** Returns a guard that tells of the slow steps of its requests, on any thread. */
+  public GuardedRouter reportingTo(Consumer<SlowExecution> whenSlow) {
+    return new GuardedRouter(router, caller, audit, limits, allDatabases, checksCommands, whenSlow);
   }
 
   @Override
@@ -131,7 +141,7 @@ public final class GuardedRouter implements Router {
   }
 
   private GuardedRouter around(Router view) {
-    return new GuardedRouter(view, caller, audit, limits, allDatabases, checksCommands);
+    return new GuardedRouter(view, caller, audit, limits, allDatabases, checksCommands, log.next());
   }
 
   @Override
@@ -169,7 +179,7 @@ public final class GuardedRouter implements Router {
 
   @Override
   public void submit(Submission submission) {
-    checkAndSend(submission, checked -> router.submit(checked));
+    checkAndSend(submission, checked -> router.submit(checked.with(log)));
   }
 
   /**

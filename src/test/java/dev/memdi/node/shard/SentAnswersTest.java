@@ -3,6 +3,7 @@ package dev.memdi.node.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Answers;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.memory.MemoryAccount;
@@ -24,7 +25,8 @@ class SentAnswersTest {
           AnswerDelivery.DIRECT,
           _ -> inFlight,
           new MemoryAccount(
-              new MemoryRules(256 << 20, 112 << 20, MemoryRules.NO_CAP), (_, _) -> {}));
+              new MemoryRules(256 << 20, 112 << 20, MemoryRules.NO_CAP), (_, _) -> {}),
+          () -> ClusterView.Node.LATEST);
 
   private void send(long sequence) {
     inFlight += SIZE;

@@ -254,6 +254,8 @@ final class WireSamples {
                     31, new Outcome.Refused(new Refusal.NotAnInteger(Key.utf8("k"))))));
     samples.put("answers", answers);
     samples.put(
+        "slow-steps", Answers.ofSlowSteps(2, List.of(new Answers.SlowStep(20, 1, 45_000_000))));
+    samples.put(
         "answers-to-steps",
         new Answers(
             3,

@@ -9,9 +9,12 @@ import dev.memdi.edge.resp.client.ClientStats.ClientFlag;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.routing.BlockingCall;
+import dev.memdi.routing.SlowExecution;
 import dev.memdi.routing.command.CommandBatch;
 import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.routing.search.SearchClaim;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -37,6 +40,7 @@ public final class Client {
   private final Consumer<Reply> pushes;
   private final PushedAnswers answers;
   private final ClientChannels channels = new ClientChannels();
+  private volatile List<SlowExecution> slowSteps = List.of(); // of the batch; sessions add them
   private volatile String name = "";
   private volatile int version = 2;
   private volatile long javaProtocol; // 0 for other clients
@@ -79,7 +83,7 @@ public final class Client {
     this.anonymous = anonymous;
     this.home = home;
     this.node = anonymous.authenticatedByDefault();
-    this.router = node.router(home).orElseThrow().allDatabases().ofCheckedCommands();
+    this.router = node.router(home).map(this::forCommands).orElseThrow();
     this.thread = thread;
     this.pushes = pushes;
     this.answers = answers;
@@ -103,6 +107,30 @@ public final class Client {
     unwatch();
     endTransaction();
     stateChanges.reset();
+  }
+
+  private GuardedRouter forCommands(GuardedRouter guard) {
+    return guard.allDatabases().ofCheckedCommands().reportingTo(this::ranSlowly);
+  }
+
+  private synchronized void ranSlowly(SlowExecution step) {
+    if (slowSteps.isEmpty()) {
+      slowSteps = new ArrayList<>(List.of(step));
+    } else {
+      slowSteps.add(step);
+    }
+  }
+
+  /** Returns and forgets the slow steps of a batch that has all its outcomes. */
+  public List<SlowExecution> takeSlowSteps() {
+    if (slowSteps.isEmpty()) {
+      return List.of();
+    }
+    synchronized (this) {
+      List<SlowExecution> taken = slowSteps;
+      slowSteps = List.of();
+      return taken;
+    }
   }
 
   public ConnectionMemory memory() {
@@ -238,7 +266,7 @@ public final class Client {
 
   /** Selects another keyspace, with its default ack and consistency. */
   public void selectKeyspace(GuardedRouter other) {
-    router = other.allDatabases().ofCheckedCommands();
+    router = forCommands(other);
     ack = null;
     read = null;
   }

@@ -1,5 +1,6 @@
 package dev.memdi.edge.resp.dispatch;
 
+import dev.memdi.api.Answers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -13,7 +14,20 @@ import java.util.function.Supplier;
 public final class SlowCommands {
   private static final int SPIKES_OF_EVENT = 160;
 
-  public record Entry(long id, long second, long micros, Supplier<ShownCommand> command) {}
+  private static final int SECONDS_BETWEEN_WARNINGS = 10;
+
+  /** What an entry's time is. */
+  public enum Kind {
+    /** Its shard has measured its execution. */
+    EXECUTION,
+    /** All its time, since it works in several places. So it may have waited too. */
+    WHOLE,
+    /** All its time, of which its execution was no slow part. */
+    WAITING
+  }
+
+  public record Entry(
+      long id, long second, long micros, Kind kind, Supplier<ShownCommand> command) {}
 
   /** The slowest command of one second, and the slowest since the event's reset. */
   public record Spike(long second, long millis, long highest) {}
@@ -24,8 +38,10 @@ public final class SlowCommands {
   volatile long spikeMillis;
 
   private final Deque<Entry> entries = new ArrayDeque<>();
+  private final Deque<Entry> waits = new ArrayDeque<>();
   private final Map<String, List<Spike>> spikes = new TreeMap<>();
   private long nextId;
+  private long warnedAt; // a second
 
   boolean isSlow(long nanos) {
     return slowMicros >= 0 && nanos / 1000 >= slowMicros;
@@ -35,20 +51,46 @@ public final class SlowCommands {
     return spikeMillis > 0 && nanos / 1_000_000 >= spikeMillis;
   }
 
-  synchronized void log(long second, long nanos, Supplier<ShownCommand> command) {
-    entries.addFirst(new Entry(nextId++, second, nanos / 1000, command));
-    while (entries.size() > length) {
-      entries.removeLast();
+  /** Whether the threshold is so low that executions which reach it may not be measured. */
+  boolean isBelowResolution() {
+    return slowMicros * 1000 < Answers.SlowStep.MIN_NANOS;
+  }
+
+  /** Entries that may have waited displace each other first, so a crowd of them spares the rest. */
+  synchronized void log(long second, long nanos, Kind kind, Supplier<ShownCommand> command) {
+    Deque<Entry> log = kind == Kind.WAITING ? waits : entries;
+    if (kind == Kind.WHOLE && log.size() >= length && !isBelowResolution()) {
+      log.reversed().stream()
+          .filter(it -> it.kind == kind)
+          .findFirst()
+          .ifPresent(log::removeLastOccurrence);
+    }
+    log.addFirst(new Entry(nextId++, second, nanos / 1000, kind, command));
+    while (log.size() > length) {
+      log.removeLast();
     }
   }
 
-  /** The newest first. */
+  /** Keeps a crowd of commands that may have waited from flooding the node's log. */
+  synchronized boolean mayWarn(long second) {
+    boolean isDue = Math.abs(second - warnedAt) >= SECONDS_BETWEEN_WARNINGS;
+    warnedAt = isDue ? second : warnedAt;
+    return isDue;
+  }
+
+  /** The slow commands, the newest first. */
   public synchronized List<Entry> entries() {
     return List.copyOf(entries);
   }
 
+  /** The commands that have only waited for long, the newest first. */
+  public synchronized List<Entry> waits() {
+    return List.copyOf(waits);
+  }
+
   public synchronized void resetEntries() {
     entries.clear();
+    waits.clear();
   }
 
   synchronized void spike(String event, long second, long nanos) {

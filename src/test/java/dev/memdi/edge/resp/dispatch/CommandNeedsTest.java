@@ -185,6 +185,7 @@ class CommandNeedsTest {
       SLOWLOG GET
       SLOWLOG LEN
       SLOWLOG RESET
+      SLOWLOG WAITING
       SPUBLISH news x
       SSCAN s 0
       SSUBSCRIBE news

@@ -10,6 +10,7 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.ShownCommand;
 import dev.memdi.edge.resp.dispatch.SlowCommands;
@@ -36,7 +37,9 @@ public final class LatencyCommands {
             .admin(Need.STATUS)
             .noMulti(),
         parent("slowlog"),
-        slowlog("get", -2, Need.STATUS, LatencyCommands::slowCommands),
+        slowlog("get", -2, Need.STATUS, call -> list(call, slow(call).entries())),
+        slowlog("waiting", -2, Need.STATUS, call -> list(call, slow(call).waits()))
+            .group("memdi", Category.ADMIN),
         slowlog("len", 2, Need.STATUS, call -> Reply.integer(slow(call).entries().size())),
         slowlog("reset", 2, Need.OPERATE, LatencyCommands::resetSlowCommands),
         help("slowlog"),
@@ -68,14 +71,14 @@ public final class LatencyCommands {
     return call.backend().slow();
   }
 
-  private static Reply slowCommands(Call call) {
+  private static Reply list(Call call, List<SlowCommands.Entry> entries) {
     call.checkAtMostOneArgument();
     long count = call.size() == 2 ? 10 : Numbers.integer(call.argument(2)).orElse(-2L);
     if (count < -1) {
       throw new CommandException("ERR count should be greater than or equal to -1");
     }
     return Reply.array(
-        slow(call).entries().stream()
+        entries.stream()
             .limit(count < 0 ? Long.MAX_VALUE : count)
             .map(entry -> {
               ShownCommand shown = entry.command().get();
@@ -149,7 +152,7 @@ public final class LatencyCommands {
         text.isEmpty()
             ? "This node has recorded no slow command. CONFIG SET latency-monitor-threshold sets the milliseconds from which it does; 0 means never.\n"
             : text
-                + "SLOWLOG GET lists the commands. If they are simple, check `memdi health`, and the metrics for changes of leader and pauses of the JVM.\n");
+                + "SLOWLOG GET lists the slow commands, and SLOWLOG WAITING those that only waited. If no node has a slow one, check `memdi health`, and the metrics for changes of leader and pauses of the JVM.\n");
   }
 
   private static Reply resetSpikes(Call call) {
