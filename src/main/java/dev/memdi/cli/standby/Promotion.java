@@ -56,6 +56,8 @@ final class Promotion {
   /** For each keyspace, the last segment that the archive had when this command first looked. */
   private final Map<String, Long> earlierSegments = new HashMap<>();
 
+  private long lookedAt = begun; // for the last of these
+
   Promotion(StandbyContext context, boolean acceptsLoss) {
     this.context = context;
     this.acceptsLoss = acceptsLoss;
@@ -69,6 +71,7 @@ final class Promotion {
       context.unmark();
       throw context.promoted();
     }
+    reopenMarkers();
     try (Standby standby = new Standby(context)) {
       do {
         awaitLastPoints(standby);
@@ -89,7 +92,7 @@ final class Promotion {
                   .formatted(
                       each.getKey(),
                       ArchiverLog.time(marker.millis()),
-                      marker.frozen() ? ", with every write" : "; later writes are lost"));
+                      marker.frozen() ? ", with every write" : "; any later writes are lost"));
     }
     for (String name : finished.keySet()) {
       if (!writers.containsKey(name)) {
@@ -104,6 +107,16 @@ final class Promotion {
         .print(
             context.node().reached()
                 + " is promoted, and takes writes. Give it an archive with a new target");
+  }
+
+  /** The source may have taken writes since an earlier promotion was interrupted. */
+  private void reopenMarkers() throws IOException {
+    readMarkers();
+    for (ImportWriter writer : writers.values()) {
+      if (Marker.of(writer).state() == Marker.State.PROMOTED) {
+        Marker.of(writer).in(Marker.State.AT_POINT).write(writer);
+      }
+    }
   }
 
   private void awaitLastPoints(Standby standby) throws IOException, InterruptedException {
@@ -121,7 +134,7 @@ final class Promotion {
       if (behind.isEmpty() && open.isEmpty()) {
         return;
       } else if (!open.isEmpty()
-          && now > begun + FREEZE_MILLIS
+          && now > lookedAt + FREEZE_MILLIS
           && behind.stream().noneMatch(open::contains)) {
         throw new IOException(
             ("no new point shows that keyspace %s is frozen, so the archive may lack writes. Run memdi keyspace"
@@ -191,6 +204,7 @@ final class Promotion {
         if (!acceptsLoss && marker.segment() > 0 && !earlierSegments.containsKey(name)) {
           earlierSegments.put(
               name, PointFollower.lastSegment(context.store(), name, marker.segment()));
+          lookedAt = System.currentTimeMillis();
         }
         var _ = isAtLastPoint(name, marker) ? behind.remove(name) : behind.add(name);
       } else if (name.equals(Keyspace.DEFAULT)) {

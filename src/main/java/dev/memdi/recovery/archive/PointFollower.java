@@ -85,16 +85,20 @@ public final class PointFollower implements AutoCloseable {
     }
   }
 
-  /** The number of the last segment that follows one without a gap. */
+  /** The last segment, counted on from one that exists. It asks for a few, in growing steps. */
   public static long lastSegment(ArchiveStore store, String keyspace, long from)
       throws IOException {
-    for (long number = from; ; number++) {
+    long last = from;
+    for (long step = 1; step > 0; ) {
       try {
-        store.read(ObjectNames.segment(keyspace, number + 1)).close();
+        store.read(ObjectNames.segment(keyspace, last + step)).close();
+        last += step;
+        step *= 2;
       } catch (ArchiveStore.MissingException _) {
-        return number;
+        step /= 2;
       }
     }
+    return last;
   }
 
   private static @Nullable ArchiveObject find(ArchiveStore store, String keyspace, long segment)

@@ -7,6 +7,10 @@ import dev.memdi.cli.admin.KeyspaceCommand;
 import dev.memdi.cli.admin.Site;
 import dev.memdi.cli.archive.ArchiveCommand;
 import dev.memdi.cli.backup.RestoreCommand;
+import dev.memdi.cli.client.NodeClient;
+import dev.memdi.cli.client.NodesOption;
+import dev.memdi.cli.migration.ImportWriter;
+import dev.memdi.cli.migration.RemoteKeyspace;
 import dev.memdi.command.KeyspaceState;
 import dev.memdi.command.RandomState;
 import dev.memdi.edge.resp.RawRespClient;
@@ -17,6 +21,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -97,8 +102,16 @@ class StandbyTest {
     }
   }
 
+  private static void closeMarkerAsAnInterruptedPromotion(Site site) throws IOException {
+    NodeClient node = NodesOption.Nodes.anonymous(List.of(URI.create(site.urls()))).client();
+    node.useAllDatabases();
+    node.writeAsStandby(true);
+    ImportWriter writer = Marker.writer(RemoteKeyspace.find(node, "default"));
+    Marker.of(writer).promoted(true).write(writer);
+  }
+
   @Test
-  void aPlannedMoveTrustsNoPointOfAnEarlierFreeze() {
+  void aPlannedMoveTrustsNoPointOfAnEarlierFreeze() throws IOException {
     try (Site near = new Site(1, "");
         Site far = new Site(1, "")) {
       near.call("SET early 1");
@@ -107,14 +120,15 @@ class StandbyTest {
           var _ = far.start(new StandbyCommand(), file("near"))) {
         await(far, "GET early", "1");
       }
+      closeMarkerAsAnInterruptedPromotion(far);
       near.succeed(new KeyspaceCommand(), "thaw", "default");
       near.call("SET late 1");
       near.succeed(new KeyspaceCommand(), "freeze", "default");
 
+      assertThat(far.fail(new StandbyCommand(), file("near"), "--promote"))
+          .contains("while its archiver runs");
       try (var standby = far.start(new StandbyCommand(), file("near"))) {
         standby.awaitOutput("default: at the point");
-        assertThat(far.fail(new StandbyCommand(), file("near"), "--promote"))
-            .contains("while its archiver runs");
         try (var _ = near.start(new ArchiveCommand(), file("near"), "--every", "1h")) {
           await(far, "GET late", "1"); // so the promotion needs a point without new writes
           assertThat(far.succeed(new StandbyCommand(), file("near"), "--promote"))
