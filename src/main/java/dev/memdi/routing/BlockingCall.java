@@ -77,6 +77,7 @@ public final class BlockingCall {
   private final List<Key> keys = new ArrayList<>(1);
   private Consumer<Outcome> whenDone;
   private Supplier<Optional<Refusal>> guard = Optional::empty;
+  private Submission.Observer observer = Submission.Observer.NONE;
   private @Nullable KeyShards shards;
   private LongSupplier homeRevision = () -> -1;
   private @Nullable Wait earlierWait; // in a retired shard
@@ -146,6 +147,15 @@ public final class BlockingCall {
   public void guard(Supplier<Optional<Refusal>> check) {
     var earlier = guard;
     guard = () -> earlier.get().or(check);
+  }
+
+  /** Sets the observer of each attempt. For routers that pass the call on. */
+  public void reportTo(Submission.Observer other) {
+    observer = other;
+  }
+
+  Submission.Observer observer() {
+    return observer;
   }
 
   /** Wraps the receiver of the outcome. For routers that pass the call on. */

@@ -11,11 +11,13 @@ import dev.memdi.command.Popped;
 import dev.memdi.memory.Reservation;
 import dev.memdi.search.shard.IndexCodec;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -301,7 +303,7 @@ final class PendingOperation {
     slow.merge(
         step.position(),
         SlowExecution.of(operation(), step.position(), step.nanos()),
-        (known, next) -> new SlowExecution(known.words(), Math.max(known.nanos(), next.nanos())));
+        BinaryOperator.maxBy(Comparator.comparingLong(SlowExecution::nanos)));
   }
 
   void end(Outcome outcome) {

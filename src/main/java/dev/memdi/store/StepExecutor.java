@@ -79,7 +79,6 @@ final class StepExecutor {
     long answered = 0;
     long large = 0; // a part of these
     Step previous = null;
-    transaction.budget().timer.start();
     for (Step step : write.steps()) {
       Optional<Result> failure = Step.failNext(write.steps(), results);
       if (failure.isPresent()) {

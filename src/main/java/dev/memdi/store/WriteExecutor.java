@@ -84,6 +84,7 @@ final class WriteExecutor {
       removeDueOf(write);
     }
     int before = transaction.size(); // expired keys stay removed if the write is undone
+    transaction.budget().timer.start();
     Outcome outcome =
         switch (write) {
           case Operation.Change change -> change(change);
@@ -93,7 +94,8 @@ final class WriteExecutor {
           case Operation.Exec _, Operation.Coordination _ -> NEEDS_COORDINATOR;
           case SetRun _ -> throw new IllegalArgumentException("a run is several writes");
         };
-    if (!(write instanceof Operation.Steps)) { // each step is checked by itself
+    if (!(write instanceof Operation.Steps)) { // each step is checked and timed by itself
+      transaction.budget().timer.lap(0);
       outcome = transaction.checkCapacity(outcome, before);
     }
     if (outcome instanceof Outcome.Refused && rules.undoesPartOfBatch()) {

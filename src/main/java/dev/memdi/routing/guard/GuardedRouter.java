@@ -99,6 +99,10 @@ public final class GuardedRouter implements Router {
     return checks;
   }
 
+  public LongCommandLog longCommands() {
+    return log;
+  }
+
   /** Returns a guard of the same keyspace for another caller. */
   public GuardedRouter of(Caller other) {
     return new GuardedRouter(
@@ -199,6 +203,7 @@ public final class GuardedRouter implements Router {
           then -> new AuditedWrite(write, keyspace().name(), caller.asOfNow(), audit, then));
     }
     call.guard(() -> Optional.ofNullable(checks.denial(operation, checks.permissions(), true)));
+    call.reportTo(log);
     router.block(call);
   }
 

@@ -7,7 +7,6 @@ import dev.memdi.routing.SlowExecution;
 import dev.memdi.routing.Submission;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -24,29 +23,27 @@ public record LongCommandLog(Caller caller, Supplier<String> keyspace, Consumer<
   @Override
   public void ranSlowly(SlowExecution execution) {
     if (execution.nanos() >= LONG_NANOS) {
-      write(caller, keyspace.get(), nameOf(execution.words()), execution.nanos());
+      write(nameOf(execution) + " ran", execution.nanos());
     }
     next.accept(execution);
   }
 
-  public static void write(Caller caller, String keyspace, String command, long nanos) {
+  public void write(String what, long nanos) {
     LOG.warn(
-        "{} ran for {} ms in keyspace {}, for user {} at {} ({})",
-        command,
+        "{} for {} ms in keyspace {}, for user {} at {} ({})",
+        what,
         nanos / 1_000_000,
-        keyspace,
+        keyspace.get(),
         caller.user().isAnonymous() ? "default" : caller.user().name(),
         caller.origin().address(),
         caller.origin().protocol());
   }
 
   /** Arguments may be secret, so only what names a script or a function is among it. */
-  private static String nameOf(List<Bytes> words) {
-    if (words.size() < 2) {
-      return "a command";
-    }
-    String name = words.getFirst().utf8().toUpperCase(Locale.ROOT);
-    return switch (name) {
+  private static String nameOf(SlowExecution execution) {
+    String name = execution.name();
+    List<Bytes> words = execution.words();
+    return switch (words.size() < 2 ? "" : name) {
       case "EVAL", "EVAL_RO" ->
           name
               + " of script "

@@ -84,26 +84,31 @@ class SlowLogTest {
     }
     for (int node = 0; node < 3; node++) {
       try (RawRespClient client = nodes.raw(node)) {
-        List<String> script = List.of("EVAL", SLOW, "1", "{s}", "20000000");
-        List<String> read = List.of("SORT_RO", "{s}all", "DESC", "LIMIT", "0", "1");
-        List<String> write = List.of("SUNIONSTORE", "{s}copy", "{s}all");
-        for (List<String> slow : List.of(script, read, write)) {
-          List<String> quick =
-              slow.equals(script)
-                  ? List.of("EVAL", "return 1", "1", "{s}", padding)
-                  : slow.equals(read)
-                      ? List.of("SORT_RO", "{s}" + padding)
-                      : List.of("SUNIONSTORE", "{s}a", "{s}" + padding);
-          client.call("SLOWLOG", "RESET");
-
-          var _ = client.pipeline(List.of(quick, slow, quick));
-
-          assertThat(log(client, "GET"))
-              .as("at node " + node)
-              .containsOnlyOnce(String.join(" ", slow));
-          assertThat(log(client, "WAITING")).doesNotContain(String.join(" ", slow));
-        }
+        assertNamed(
+            client,
+            List.of("EVAL", SLOW, "1", "{s}", "20000000"),
+            List.of("EVAL", "return 1", "1", "{s}", padding));
+        assertNamed(
+            client,
+            List.of("SORT_RO", "{s}all", "DESC", "LIMIT", "0", "1"),
+            List.of("SORT_RO", "{s}" + padding));
+        List<String> quickWrite = List.of("SUNIONSTORE", "{s}a", "{s}" + padding);
+        assertNamed(client, List.of("SUNIONSTORE", "{s}copy", "{s}all"), quickWrite);
+        assertNamed(client, List.of("COPY", "{s}all", "{s}copy", "REPLACE"), quickWrite);
+        assertNamed(
+            client,
+            List.of("SSCAN", "{s}all", "0", "MATCH", "*z*", "COUNT", "999999"),
+            List.of("PING"));
       }
     }
+  }
+
+  private static void assertNamed(RawRespClient client, List<String> slow, List<String> quick) {
+    assertThat(client.call("SLOWLOG", "RESET")).isEqualTo("+OK");
+
+    var _ = client.pipeline(List.of(quick, slow, quick));
+
+    assertThat(log(client, "GET")).containsOnlyOnce(String.join(" ", slow));
+    assertThat(log(client, "WAITING")).doesNotContain(String.join(" ", slow));
   }
 }

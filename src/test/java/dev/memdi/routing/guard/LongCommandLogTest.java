@@ -11,6 +11,7 @@ import dev.memdi.routing.SlowExecution;
 import dev.memdi.testing.LogLines;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -25,8 +26,9 @@ class LongCommandLogTest {
           passedOn::add);
 
   private void ran(long millis, String... words) {
+    List<Bytes> all = Stream.of(words).map(Bytes::utf8).toList();
     log.ranSlowly(
-        new SlowExecution(Stream.of(words).map(Bytes::utf8).toList(), millis * 1_000_000));
+        new SlowExecution(words[0].toUpperCase(Locale.ROOT), all, List.of(), millis * 1_000_000));
   }
 
   @Test

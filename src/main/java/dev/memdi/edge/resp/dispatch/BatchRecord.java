@@ -13,21 +13,16 @@ import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.SetScanner;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.routing.SlowExecution;
-import dev.memdi.routing.guard.LongCommandLog;
 import dev.memdi.routing.guard.PlainSets;
 import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.statistics.RequestTally;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.IntUnaryOperator;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,9 +34,6 @@ public final class BatchRecord {
   /** The error codes of commands that were refused before they began. */
   private static final Set<String> REJECTIONS =
       Set.of("NOAUTH", "NOPERM", "NOREPLICAS", "READONLY", "OOM", "MOVED", "CROSSSLOT");
-
-  /** To move this much takes a command long, although no shard measures it. */
-  private static final long LARGE_BYTES = 1 << 20;
 
   private static final WireRequest[] NO_REQUESTS = {};
 
@@ -114,7 +106,7 @@ public final class BatchRecord {
     count = all.count();
   }
 
-  private WireRequest request(int at) {
+  WireRequest request(int at) {
     return sets == null ? requests[at] : SetScanner.request(sets, at);
   }
 
@@ -124,7 +116,7 @@ public final class BatchRecord {
   }
 
   /** Null for a command that was not executed. */
-  private @Nullable Command command(int at) {
+  @Nullable Command command(int at) {
     return commands == null ? first : commands[at];
   }
 
@@ -254,7 +246,7 @@ public final class BatchRecord {
     tally.close(isOfJavaClient() ? 0 : count - queued, nanos);
     List<SlowExecution> slowSteps = client.takeSlowSteps();
     if ((backend.slow().isSlow(nanos) || backend.slow().isSpike(nanos)) && !isOfJavaClient()) {
-      noteSlow(nanos, slowSteps);
+      new SlowBatch(this, count, backend, client).log(nanos, slowSteps);
     }
     for (int i = 0; i < (commands == null ? Math.min(count, 1) : count); i++) {
       Command command = command(i);
@@ -282,85 +274,9 @@ public final class BatchRecord {
     return calls;
   }
 
-  /**
-   * Logs the commands whose execution was slow. If there are none, it logs all commands if each
-   * one's share is slow, and otherwise the most likely cause.
-   */
-  private void noteSlow(long nanos, List<SlowExecution> slowSteps) {
-    SlowCommands slow = backend.slow();
-    long second = backend.clock().epochMillis() / 1000;
-    int cause = 0;
-    for (int i = 1; i < count; i++) {
-      cause = suspicion(i) > suspicion(cause) ? i : cause;
-    }
-    Map<Integer, Long> executed = executions(slowSteps, cause);
-    executed.values().removeIf(time -> !slow.isSlow(time));
-    long share = nanos / Math.max(1, count);
-    boolean logsOthers = executed.isEmpty() || slow.isBelowResolution();
-    for (int i = 0; i < count; i++) {
-      Command command = command(i);
-      if (command == null || command.has(Command.Flag.SKIP_SLOWLOG)) {
-        continue;
-      }
-      Long execution = executed.get(i);
-      if (execution != null) {
-        slow.log(
-            second,
-            execution,
-            SlowCommands.Kind.EXECUTION,
-            ShownCommand.forSlowLog(command, request(i), client));
-      } else if (logsOthers && (slow.isSlow(share) || (i == cause && slow.isSlow(nanos)))) {
-        logWholeTime(command, i, second, slow.isSlow(share) ? share : nanos);
-      }
-      if (i == cause && slow.isSpike(nanos)) {
-        slow.spike(command.has(Command.Flag.FAST) ? "fast-command" : "command", second, nanos);
-      }
-    }
-  }
-
-  /** The times of slow steps by the positions of their commands. Unknown ones go to the suspect. */
-  private Map<Integer, Long> executions(List<SlowExecution> steps, int suspect) {
-    Map<Integer, Long> times = new HashMap<>();
-    for (SlowExecution step : steps) {
-      int at =
-          IntStream.range(0, count)
-              .filter(i -> !times.containsKey(i) && request(i).words().equals(step.words()))
-              .findFirst()
-              .orElse(suspect);
-      times.merge(at, step.nanos(), Math::max);
-    }
-    return times;
-  }
-
-  /** Shards measure scripts and commands on keys. They miss scans, searches and large transfers. */
-  private void logWholeTime(Command command, int at, long second, long nanos) {
-    SlowCommands slow = backend.slow();
-    boolean isMeasured =
-        bytesMoved(at) < LARGE_BYTES
-            && (command.has(Command.Flag.FAST)
-                || command.isIn(Category.SCRIPTING)
-                || !command.keys().find(request(at).words()).isEmpty());
-    var kind =
-        isMeasured && !slow.isBelowResolution()
-            ? SlowCommands.Kind.WAITING
-            : SlowCommands.Kind.WHOLE;
-    slow.log(second, nanos, kind, ShownCommand.forSlowLog(command, request(at), client));
-    if (!isMeasured && nanos >= LongCommandLog.LONG_NANOS && slow.mayWarn(second)) {
-      String name = command.name().replace('|', ' ').toUpperCase(Locale.ROOT);
-      LongCommandLog.write(client.node().caller(), client.router().keyspace().name(), name, nanos);
-    }
-  }
-
-  private long bytesMoved(int at) {
+  /** The size of a request, and of its reply if that was the longest. */
+  long bytesMoved(int at) {
     long weight = sets == null ? requests[at].weight() : sets.end(at) - sets.nameAt(at);
     return weight + (at == longestReply ? longestBytes : 0);
-  }
-
-  /** Ranks commands that Redis does not call fast first, and then by the bytes that they move. */
-  private long suspicion(int at) {
-    Command command = command(at);
-    return command == null || command.has(Command.Flag.SKIP_SLOWLOG)
-        ? -1
-        : bytesMoved(at) + (command.has(Command.Flag.FAST) ? 0 : 1L << 40);
   }
 }

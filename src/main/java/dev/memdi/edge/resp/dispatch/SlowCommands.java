@@ -3,7 +3,10 @@ package dev.memdi.edge.resp.dispatch;
 import dev.memdi.api.Answers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -41,7 +44,7 @@ public final class SlowCommands {
   private final Deque<Entry> waits = new ArrayDeque<>();
   private final Map<String, List<Spike>> spikes = new TreeMap<>();
   private long nextId;
-  private long warnedAt; // a second
+  private final Map<String, Long> warnedAt = new HashMap<>(); // a second, for each command
 
   boolean isSlow(long nanos) {
     return slowMicros >= 0 && nanos / 1000 >= slowMicros;
@@ -56,14 +59,14 @@ public final class SlowCommands {
     return slowMicros * 1000 < Answers.SlowStep.MIN_NANOS;
   }
 
-  /** Entries that may have waited displace each other first, so a crowd of them spares the rest. */
+  /** Entries that may have waited get half of a full log, in which the shortest gives way. */
   synchronized void log(long second, long nanos, Kind kind, Supplier<ShownCommand> command) {
     Deque<Entry> log = kind == Kind.WAITING ? waits : entries;
     if (kind == Kind.WHOLE && log.size() >= length && !isBelowResolution()) {
-      log.reversed().stream()
-          .filter(it -> it.kind == kind)
-          .findFirst()
-          .ifPresent(log::removeLastOccurrence);
+      List<Entry> alike = log.stream().filter(it -> it.kind == kind).toList();
+      if (alike.size() >= Math.max(1, length / 2)) {
+        log.remove(Collections.min(alike.reversed(), Comparator.comparingLong(Entry::micros)));
+      }
     }
     log.addFirst(new Entry(nextId++, second, nanos / 1000, kind, command));
     while (log.size() > length) {
@@ -72,9 +75,12 @@ public final class SlowCommands {
   }
 
   /** Keeps a crowd of commands that may have waited from flooding the node's log. */
-  synchronized boolean mayWarn(long second) {
-    boolean isDue = Math.abs(second - warnedAt) >= SECONDS_BETWEEN_WARNINGS;
-    warnedAt = isDue ? second : warnedAt;
+  synchronized boolean mayWarn(String command, long second) {
+    boolean isDue =
+        Math.abs(second - warnedAt.getOrDefault(command, 0L)) >= SECONDS_BETWEEN_WARNINGS;
+    if (isDue) {
+      warnedAt.put(command, second);
+    }
     return isDue;
   }
 

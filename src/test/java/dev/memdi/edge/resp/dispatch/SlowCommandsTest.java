@@ -16,23 +16,23 @@ class SlowCommandsTest {
   }
 
   @Test
-  void aCrowdThatMayHaveWaitedDisplacesOnlyItself() {
+  void aCrowdThatMayHaveWaitedDisplacesOnlyItsLike() {
     slow.slowMicros = 10_000;
     slow.length = 4;
 
     log(Kind.EXECUTION, 2);
+    slow.log(0, 5_000_000_000L, Kind.WHOLE, () -> null);
     log(Kind.WAITING, 200);
     log(Kind.WHOLE, 200);
 
-    assertThat(slow.entries())
-        .extracting(SlowCommands.Entry::id)
-        .containsExactly(401L, 400L, 1L, 0L);
+    assertThat(slow.entries()).extracting(SlowCommands.Entry::id).containsExactly(402L, 2L, 1L, 0L);
     assertThat(slow.waits()).hasSize(4);
   }
 
   @Test
   void aCrowdGetsOneWarning() {
-    assertThat(LongStream.of(100, 100, 109, 110).mapToObj(slow::mayWarn))
+    assertThat(LongStream.of(100, 100, 109, 110).mapToObj(at -> slow.mayWarn("scan", at)))
         .containsExactly(true, false, false, true);
+    assertThat(slow.mayWarn("keys", 110)).isTrue();
   }
 }
