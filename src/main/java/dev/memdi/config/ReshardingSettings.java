@@ -6,7 +6,7 @@ import java.time.Duration;
  * The settings in {@code memdi.resharding}.
  *
  * @param growAfter how long a keyspace must need more shards before it grows by itself
- * @param dropAfter how long retired shards stay at least
+ * @param dropAfter how long retired shards stay, unless a node needs its loan back
  */
 public record ReshardingSettings(Duration growAfter, Duration dropAfter) {
   static ReshardingSettings read(ConfigReader reader) {
