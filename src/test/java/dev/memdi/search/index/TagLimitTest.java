@@ -10,7 +10,7 @@ import java.util.StringJoiner;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The limit for the tags of a document, of which docs/search.md gives two examples. */
+/** The limit for the tags of a document, of which docs/search.md gives an example. */
 class TagLimitTest {
   /** The rest is for the document itself. */
   private static final int LIMIT = (32 << 20) - 1024;
