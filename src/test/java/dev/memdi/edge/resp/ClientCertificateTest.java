@@ -51,6 +51,13 @@ class ClientCertificateTest {
     }
   }
 
+  @Test
+  void clientInfoShowsTls() {
+    try (RawRespClient client = client("shop")) {
+      assertThat(client.call("CLIENT", "INFO")).contains(" tls=1 ");
+    }
+  }
+
   /** Its last words arrive while its certificate is checked. */
   @Test
   @Tag("long")

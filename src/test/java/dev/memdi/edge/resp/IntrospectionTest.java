@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 @Tag("cluster")
 @SharesClusters
 class IntrospectionTest {
-  /** Those of Redis 7.2, in its order, and ours. */
+  /** Those of Redis 7.2 in its order, those of Valkey, and ours. */
   private static final List<String> FIELDS =
       List.of(
           ("id addr laddr fd name age idle flags db sub psub ssub multi qbuf qbuf-free argv-mem"
                   + " multi-mem rbs rbp obl oll omem tot-mem events cmd user redir resp lib-name"
-                  + " lib-ver keyspace")
+                  + " lib-ver tot-net-in tot-net-out tot-cmds tls keyspace")
               .split(" "));
 
   private RespNode nodes;
@@ -113,8 +113,37 @@ class IntrospectionTest {
       assertThat(line)
           .contains(" name=me age=", " flags=N db=0 sub=0 psub=0 ssub=0 multi=-1 qbuf=0 ")
           .contains(" events=r cmd=client|info user=default redir=-1 resp=2 ")
-          .endsWith(" keyspace=default\n");
+          .endsWith(" tls=0 keyspace=default\n");
       assertThat(client.call("CLIENT", "LIST")).contains(" name=me age=");
+    }
+  }
+
+  @Test
+  void clientListCountsTheBytesAndCommandsOfPipelinesTransactionsAndMessages() {
+    try (RawRespClient client = nodes.raw(0);
+        RawRespClient other = nodes.raw(0)) {
+      String id = other.call("CLIENT", "ID").substring(1);
+      String sets = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\nv\r\n".repeat(100);
+      other.write(sets);
+      for (int i = 0; i < 100; i++) {
+        assertThat(other.read()).isEqualTo("+OK");
+      }
+      String rest = "MULTI\r\nGET k\r\nEXEC\r\nSUBSCRIBE c\r\n";
+      other.write(rest);
+      assertThat(other.read() + other.read() + other.read()).isEqualTo("+OK+QUEUED[v]");
+      assertThat(other.read()).isEqualTo("[subscribe, c, :1]");
+      String large = "m".repeat(100_000);
+      client.call("PUBLISH", "c", large);
+      assertThat(other.read()).startsWith("[message, c, m");
+
+      String in = "*2\r\n$6\r\nCLIENT\r\n$2\r\nID\r\n" + sets + rest;
+      String out =
+          (":" + id + "\r\n" + "+OK\r\n".repeat(101) + "+QUEUED\r\n*1\r\n$1\r\nv\r\n")
+              + "*3\r\n$9\r\nsubscribe\r\n$1\r\nc\r\n:1\r\n"
+              + ("*3\r\n$7\r\nmessage\r\n$1\r\nc\r\n$100000\r\n" + large + "\r\n");
+      assertThat(client.call("CLIENT", "LIST", "ID", id))
+          .contains(
+              " tot-net-in=%d tot-net-out=%d tot-cmds=105 ".formatted(in.length(), out.length()));
     }
   }
 

@@ -50,6 +50,10 @@ public record ConnectionActivity(Channel channel, RequestQueue inbox, PacedOutpu
         : channel.hasAttr(INPUT_CLOSED);
   }
 
+  public boolean usesTls() {
+    return channel.pipeline().get(SslHandler.class) != null;
+  }
+
   /** False after a failed write or the end of TLS too, which leave the channel open. */
   public boolean takesReplies() {
     SslHandler tls = channel.pipeline().get(SslHandler.class);

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /** {@code CLIENT LIST} and {@code CLIENT INFO}. */
 final class ClientList {
   /** A line, and its copies while the lines of all nodes are sorted. */
-  private static final int BYTES_PER_CLIENT = 1000;
+  private static final int BYTES_PER_CLIENT = 1200;
 
   private static final long MAX_UNRESERVED = 256 << 10;
 
@@ -130,7 +130,9 @@ final class ClientList {
   }
 
   /**
-   * The fields of Redis in its order, then the keyspace. Fields that do not apply to memdi are 0.
+   * The fields of Redis in its order, the totals of Valkey, and then memdi's own. Fields that do
+   * not apply to memdi are 0. The totals are plain fields of the connection's thread, so that they
+   * cost it nothing, and may be a moment old.
    */
   private static String fields(Client client, long now) {
     ClientStats stats = client.stats();
@@ -170,6 +172,10 @@ final class ClientList {
             Map.entry("resp", client.version()),
             Map.entry("lib-name", stats.library()),
             Map.entry("lib-ver", stats.libraryVersion()),
+            Map.entry("tot-net-in", connection.inbox().received()),
+            Map.entry("tot-net-out", connection.output().moved()),
+            Map.entry("tot-cmds", connection.inbox().removed()),
+            Map.entry("tls", connection.usesTls() ? 1 : 0),
             Map.entry("keyspace", client.router().keyspace().name()))
         .map(field -> field.getKey() + "=" + field.getValue())
         .collect(Collectors.joining(" "));
