@@ -69,6 +69,7 @@ public final class AccessControl implements Access, AutoCloseable {
   private final FileDigests digests;
   private final JoinedUsers users;
   private final AuditTrail audit;
+  private final FileAudit fileAudit;
   private final AddressLimits limits;
 
   /** Limits for secrets that are no passwords, so that they delay no password check. */
@@ -114,6 +115,7 @@ public final class AccessControl implements Access, AutoCloseable {
     this.limits = new AddressLimits(clock, timer);
     this.limitsOfOthers = new AddressLimits(clock, timer);
     this.audit = new AuditTrail(node, clock, settings.auditWrites(), meters);
+    this.fileAudit = new FileAudit(file::current, audit);
     this.accepted = authentications(meters, "accepted");
     this.rejected = authentications(meters, "rejected");
     this.busy = authentications(meters, "busy");
@@ -132,6 +134,7 @@ public final class AccessControl implements Access, AutoCloseable {
    */
   public void tick() {
     if (file.reloadIfChanged()) {
+      fileAudit.recordChanges();
       digests.publish();
     }
     audit.flush();
@@ -250,7 +253,8 @@ public final class AccessControl implements Access, AutoCloseable {
     Optional<Caller> caller =
         match
             .map(found ->
-                users.signIn(list -> userIn(list, found.account().user().name(), found.secret())))
+                users.signIn(
+                    list -> userIn(list, origin, found.account().user().name(), found.secret())))
             .map(user -> new Caller(origin, user))
             .filter(found -> !found.user().isAnonymous()); // the file may have changed meanwhile
     if (caller.isPresent()) {
@@ -265,10 +269,10 @@ public final class AccessControl implements Access, AutoCloseable {
   }
 
   /** The user of a connection that has shown this secret; {@link User#REMOVED} if it is wrong. */
-  private Supplier<User> userIn(UserList list, String name, StoredSecret secret) {
+  private Supplier<User> userIn(UserList list, Origin origin, String name, StoredSecret secret) {
     Optional<Match> match = list.withStored(name, secret);
     return match.isPresent()
-        ? new Authenticated(users, name, match, () -> User.NOBODY)
+        ? new Authenticated(origin, name, match, () -> User.NOBODY)
         : () -> User.REMOVED;
   }
 
@@ -277,7 +281,7 @@ public final class AccessControl implements Access, AutoCloseable {
   public Caller callerOf(Origin origin, Optional<String> certifiedUser) {
     Caller stranger = anonymous(origin);
     return certifiedUser
-        .map(name -> new Authenticated(users, name, Optional.empty(), stranger.current()))
+        .map(name -> new Authenticated(origin, name, Optional.empty(), stranger.current()))
         .map(user -> new Caller(origin, user))
         .orElse(stranger);
   }
@@ -296,7 +300,8 @@ public final class AccessControl implements Access, AutoCloseable {
             return open.get();
           }
           return caller.user().isAnonymous()
-              ? hash.map(it -> userIn(list, UserRules.DEFAULT, it)).orElse(() -> User.REMOVED)
+              ? hash.map(it -> userIn(list, caller.origin(), UserRules.DEFAULT, it))
+                  .orElse(() -> User.REMOVED)
               : caller.current(); // by its certificate
         }));
   }
@@ -305,18 +310,19 @@ public final class AccessControl implements Access, AutoCloseable {
    * The present state of a user that has authenticated. A user of the file loses its permissions
    * with its secret. As in Redis, one of the cluster stays authenticated when its password changes.
    */
-  private static final class Authenticated implements Supplier<User> {
-    private final JoinedUsers users;
+  private final class Authenticated implements Supplier<User> {
+    private final Origin origin;
     private final String name;
     private final Optional<Match> match; // empty with a certificate
     private final Supplier<User> stranger; // while there is no such user
     private volatile boolean wasOfCluster;
+    private volatile boolean hasSignedIn; // a certificate may come before its user
     private volatile Known known;
 
     private record Known(UserList list, User user) {}
 
-    Authenticated(JoinedUsers users, String name, Optional<Match> match, Supplier<User> stranger) {
-      this.users = users;
+    Authenticated(Origin origin, String name, Optional<Match> match, Supplier<User> stranger) {
+      this.origin = origin;
       this.stranger = stranger;
       this.name = name;
       this.match = match;
@@ -327,6 +333,10 @@ public final class AccessControl implements Access, AutoCloseable {
     private Known in(UserList list) {
       Optional<Account> account = list.account(name).filter(Account::isEnabled).filter(this::fits);
       account.ifPresent(found -> wasOfCluster = found.id().isPresent());
+      if (account.isPresent() && !hasSignedIn) {
+        hasSignedIn = true;
+        audit.signedIn(origin, name);
+      }
       return new Known(list, account.map(Account::user).orElseGet(() -> withoutAccount(list)));
     }
 
@@ -368,6 +378,7 @@ public final class AccessControl implements Access, AutoCloseable {
   @Override
   public Optional<String> reload() {
     Optional<String> problem = file.reload();
+    fileAudit.recordChanges();
     digests.publish();
     return problem;
   }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/** Records failed authentication attempts, denials and the commands of operators. */
+/** Records authentication attempts, denials and the commands of operators. */
 public interface AuditLog {
   /** How far an action has come. */
   enum Outcome {
@@ -34,6 +34,16 @@ public interface AuditLog {
       Outcome outcome) {}
 
   void record(Caller caller, String action, String target, Outcome outcome);
+
+  /**
+   * Records a change of a user with the rules that it gave, if this log keeps rules.
+   *
+   * @param rules as in {@code ACL SETUSER}, perhaps with secrets
+   */
+  default void record(
+      Caller caller, String action, String target, Outcome outcome, List<String> rules) {
+    record(caller, action, target, outcome);
+  }
 
   /** Begins an action. Only the first outcome that the result gets is recorded. */
   default Consumer<Outcome> begin(Caller caller, String action, String target) {

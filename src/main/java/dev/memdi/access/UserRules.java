@@ -96,6 +96,19 @@ public final class UserRules {
         : rule.utf8();
   }
 
+  /** A rule for the audit log. One that is not valid may be a password without its sign. */
+  static String withoutSecret(String rule) {
+    if (rule.matches("(?s)[><#!].*")) {
+      return rule.startsWith(">") || rule.startsWith("#") ? ">***" : "<***";
+    }
+    try {
+      new UserRules().apply(rule);
+      return rule;
+    } catch (IllegalArgumentException e) {
+      return "***";
+    }
+  }
+
   /**
    * Returns this user after further rules.
    *

@@ -152,7 +152,11 @@ public final class GuardedAdministration implements ClusterAdministration {
   }
 
   private void ended(Caller operator, AdminCommand command, Outcome outcome) {
-    audit.record(operator, command.action(), command.target(), outcome);
+    if (command instanceof AdminCommand.ChangeUser change && outcome != Outcome.FAILED) {
+      audit.record(operator, command.action(), command.target(), outcome, change.rules());
+    } else {
+      audit.record(operator, command.action(), command.target(), outcome);
+    }
     if (outcome == Outcome.DONE) {
       administration.record(operator.user().name(), command.action(), command.target());
     }

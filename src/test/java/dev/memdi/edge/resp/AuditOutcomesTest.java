@@ -90,6 +90,13 @@ class AuditOutcomesTest {
         .endsWith("config|set,maxmemory,done");
   }
 
+  @Test
+  void changeOfAUserHasItsRulesWithoutSecretsUnlessItFails() {
+    assertThat(linesOf("ACL SETUSER auditor >other <other %R~a:* -del", "ACL SETUSER auditor <no"))
+        .filteredOn(line -> line.startsWith("change-user"))
+        .containsExactly("change-user,auditor,done,[>***,<***,%R~a:*,-del]");
+  }
+
   private RespNode startDurable() {
     return RespNode.startAtPorts(
         3,

@@ -10,6 +10,7 @@ import dev.memdi.Memdi;
 import dev.memdi.MemdiClient;
 import dev.memdi.api.Key;
 import dev.memdi.testing.Await;
+import dev.memdi.testing.LogLines;
 import dev.memdi.testkit.MemdiTestKit;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -19,6 +20,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -26,10 +28,12 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The users of the catalog with all protocols, and through restarts. */
 @Tag("cluster")
 @Tag("long")
+@ResourceLock("memdi.audit")
 class ClusterUsersTest {
   private static final String ALONE =
       """
@@ -78,7 +82,8 @@ class ClusterUsersTest {
                         ConfigFactory.parseResources(MemdiTestKit.class, "testkit.conf"))));
     int port = Memdi.get(system).serveResp().orElseThrow().getPort();
     url = "http://127.0.0.1:" + Memdi.get(system).serveHttp().orElseThrow().getPort();
-    try (RawRespClient redis = new RawRespClient(port)) {
+    try (RawRespClient redis = new RawRespClient(port);
+        LogLines audit = new LogLines("memdi.audit")) {
       // the node has just started, so this waits for the users and for the catalog
       assertThat(redis.call("CONFIG", "SET", "notify-keyspace-events", "Ex")).isEqualTo("+OK");
       String admin = memdiUser(url, "add ada --role admin");
@@ -115,6 +120,13 @@ class ClusterUsersTest {
       assertThat(status(second, "GET", "/kv/a:1:b", "")).isEqualTo(200);
       memdiUser(asAdmin, "remove shop");
       assertThat(redis.read()).isEqualTo("closed");
+      List<String> lines = audit.lines().stream().filter(it -> it.contains("\"alone\"")).toList();
+      assertThat(lines)
+          .filteredOn(line -> line.matches(".*sign-in.*done.*"))
+          .map(line -> line.replaceAll(".*\"user\":\"(\\w+).*\"protocol\":\"(\\w+).*", "$1 $2"))
+          .containsExactly("shop http", "shop resp", "ada http");
+      assertThat(lines)
+          .anyMatch(line -> line.endsWith("[\"reset\",\"on\",\"role=admin\",\">***\"]}"));
     } finally {
       system.terminate();
       system.getWhenTerminated().toCompletableFuture().join();
