@@ -175,8 +175,8 @@ public final class HeaderAuthentication<T> {
     }
 
     /**
-     * A name has no colon, but a secret may have some. Both are UTF-8, as the node asks for; some
-     * clients send Latin-1 all the same.
+     * A password may have colons, so a name can have some only before a generated secret. Both are
+     * UTF-8, as the node asks for; some clients send Latin-1 all the same.
      */
     private static Optional<Credentials> basic(String token) {
       byte[] bytes;
@@ -188,7 +188,9 @@ public final class HeaderAuthentication<T> {
       String text = new String(bytes, StandardCharsets.UTF_8);
       boolean isUtf8 = Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes);
       String pair = isUtf8 ? text : new String(bytes, StandardCharsets.ISO_8859_1);
-      int colon = pair.indexOf(':');
+      int last = pair.lastIndexOf(':');
+      int colon =
+          Secrets.isGenerated(Bytes.utf8(pair.substring(last + 1))) ? last : pair.indexOf(':');
       return colon < 0
           ? Optional.empty()
           : Optional.of(

@@ -31,8 +31,8 @@ import java.util.regex.Pattern;
  * someone may have written it down as it is.
  */
 final class UserFile {
-  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._@-]{1,128}");
-  private static final String NAME_RULE = "a name has 1 to 128 letters, digits and . _ @ -";
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._@:/-]{1,128}");
+  private static final String NAME_RULE = "a name has 1 to 128 letters, digits and . _ @ : / -";
 
   private final List<String> problems = new ArrayList<>();
   private final Map<String, Grants> roles = Roles.builtIn();

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
  * @param serverCertFile a second certificate with its chain, which clients see; may be empty
  * @param serverKeyFile its private key
  * @param reloadEvery how often to look for changed files
+ * @param clientUser the part of a client's certificate that names its user
  * @param nodeName a DNS name in the certificate of every node, and of no client
  */
 public record TlsSettings(
@@ -25,6 +26,7 @@ public record TlsSettings(
     Duration reloadEvery,
     Clients clients,
     ClientCertificates clientCertificates,
+    ClientUser clientUser,
     String nodeName) {
   private static final Pattern DNS_NAME =
       Pattern.compile("[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?(\\.[A-Za-z0-9-]+)*");
@@ -44,6 +46,14 @@ public record TlsSettings(
     REQUIRED
   }
 
+  /** The parts of a certificate that can name a user. */
+  public enum ClientUser {
+    /** The common name of the subject. */
+    CN,
+    /** The subject alternative name that is a URI, as in SPIFFE. */
+    URI
+  }
+
   static TlsSettings read(ConfigReader reader) {
     return new TlsSettings(
         reader.text("memdi.tls.cert-file"),
@@ -54,6 +64,7 @@ public record TlsSettings(
         reader.duration("memdi.tls.reload-every", SettingRange.UP_TO_A_DAY),
         reader.choice("memdi.tls.clients", Clients.class),
         reader.choice("memdi.tls.client-certificates", ClientCertificates.class),
+        reader.choice("memdi.tls.client-user", ClientUser.class),
         reader.text("memdi.tls.node-name").toLowerCase(Locale.ROOT));
   }
 

@@ -109,7 +109,12 @@ public final class CertificateAuthority {
 
   /** Makes the certificate by which a client authenticates as {@code user}. */
   public void issueClient(String user, Duration lifetime) throws IOException {
-    issue(user, template(Use.CLIENT, user, List.of(), lifetime));
+    issueClient(user, List.of(), lifetime);
+  }
+
+  /** The same, with URIs as alternative names. */
+  public void issueClient(String user, List<String> uris, Duration lifetime) throws IOException {
+    issue(user, template(Use.CLIENT, user, uris, lifetime));
   }
 
   void issue(String file, Template template) throws IOException {

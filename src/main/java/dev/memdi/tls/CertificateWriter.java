@@ -43,7 +43,7 @@ final class CertificateWriter {
     CLIENT
   }
 
-  /** A certificate that is to be made; {@code names} are DNS names and IP addresses. */
+  /** A certificate that is to be made; {@code names} are DNS names, IP addresses and URIs. */
   record Template(Use use, X500Principal subject, List<String> names, Instant from, Instant until) {
     Template {
       names = List.copyOf(names);
@@ -133,9 +133,10 @@ final class CertificateWriter {
   }
 
   private static byte[] alternativeName(String name) {
+    int textTag = name.contains(":") ? 0x86 : 0x82; // a URI, or a DNS name
     return HostNames.address(name)
         .map(address -> Der.value(0x87, address.getAddress()))
-        .orElseGet(() -> Der.value(0x82, name.getBytes(StandardCharsets.US_ASCII)));
+        .orElseGet(() -> Der.value(textTag, name.getBytes(StandardCharsets.US_ASCII)));
   }
 
   /** RFC 7093, method 1. */

@@ -1,5 +1,6 @@
 package dev.memdi.tls;
 
+import dev.memdi.config.TlsSettings;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
@@ -20,19 +21,23 @@ final class CertifiedUser {
   private CertifiedUser() {}
 
   /**
-   * The CN of the certificate's subject. Empty if it has none or several, or if the certificate is
-   * that of a node.
+   * The certificate's CN or URI, as the settings say. Empty if it has none or several, or if the
+   * certificate is that of a node. The other part never counts: a CA may check only one of them.
    *
    * @param certificate was signed by a CA that this node trusts
    */
-  static Optional<String> of(X509Certificate certificate, String nodeName) {
+  static Optional<String> of(X509Certificate certificate, TlsSettings settings) {
     try {
       certificate.checkValidity(); // a resumed session does not check it again
-      List<Object> names = commonNames(certificate);
+      List<?> names =
+          switch (settings.clientUser()) {
+            case CN -> commonNames(certificate);
+            case URI -> HostNames.uris(certificate);
+          };
       return names.size() == 1
               && names.getFirst() instanceof String name
               && !name.isEmpty()
-              && !HostNames.dnsNames(certificate).contains(nodeName)
+              && !HostNames.dnsNames(certificate).contains(settings.nodeName())
           ? Optional.of(name)
           : Optional.empty();
     } catch (CertificateExpiredException | CertificateNotYetValidException | NamingException e) {

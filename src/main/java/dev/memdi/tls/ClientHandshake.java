@@ -1,5 +1,6 @@
 package dev.memdi.tls;
 
+import dev.memdi.config.TlsSettings;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class ClientHandshake extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(ClientHandshake.class);
 
-  private final String nodeName;
+  private final TlsSettings settings;
   private final boolean reads;
   private final Consumer<Channel> opened;
   private boolean open;
@@ -34,8 +35,8 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
   /**
    * @param reads whether the channel reads by itself when the server begins
    */
-  ClientHandshake(String nodeName, boolean reads, Consumer<Channel> opened) {
-    this.nodeName = nodeName;
+  ClientHandshake(TlsSettings settings, boolean reads, Consumer<Channel> opened) {
+    this.settings = settings;
     this.reads = reads;
     this.opened = opened;
   }
@@ -74,7 +75,7 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
         Objects.requireNonNull(channel.pipeline().get(SslHandler.class)).engine().getSession();
     try {
       return session.getPeerCertificates()[0] instanceof X509Certificate shown
-          ? CertifiedUser.of(shown, nodeName)
+          ? CertifiedUser.of(shown, settings)
           : Optional.empty();
     } catch (SSLPeerUnverifiedException e) { // it has shown no certificate
       return Optional.empty();

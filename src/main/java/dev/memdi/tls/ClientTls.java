@@ -56,7 +56,7 @@ public final class ClientTls {
                 certificates.get().current().clients(),
                 protocols,
                 handshakes,
-                settings.nodeName(),
+                settings,
                 plainToo ? Optional.empty() : Optional.of(refusal),
                 opened));
   }

@@ -9,9 +9,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The DNS names and IP addresses that a certificate is for. */
+/** The DNS names, IP addresses and URIs that a certificate is for. */
 final class HostNames {
   private static final int DNS_NAME = 2;
+  private static final int URI_NAME = 6;
   private static final int IP_ADDRESS = 7;
 
   private static final Pattern NAME =
@@ -38,6 +39,10 @@ final class HostNames {
     return names(certificate, DNS_NAME).stream()
         .map(name -> name.toLowerCase(Locale.ROOT))
         .toList();
+  }
+
+  static List<String> uris(X509Certificate certificate) {
+    return names(certificate, URI_NAME);
   }
 
   private static List<String> names(X509Certificate certificate, int type) {

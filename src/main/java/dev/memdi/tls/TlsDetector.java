@@ -1,6 +1,7 @@
 package dev.memdi.tls;
 
 import dev.memdi.config.OpenFiles;
+import dev.memdi.config.TlsSettings;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -41,7 +42,7 @@ final class TlsDetector extends ByteToMessageDecoder {
   private final SslContext context;
   private final List<String> protocols;
   private final Executor handshakes;
-  private final String nodeName;
+  private final TlsSettings settings;
   private final Optional<String> refusal;
   private final Consumer<Channel> opened;
   private boolean reads; // whether the channel read by itself before
@@ -56,13 +57,13 @@ final class TlsDetector extends ByteToMessageDecoder {
       SslContext context,
       List<String> protocols,
       Executor handshakes,
-      String nodeName,
+      TlsSettings settings,
       Optional<String> refusal,
       Consumer<Channel> opened) {
     this.context = context;
     this.protocols = protocols;
     this.handshakes = handshakes;
-    this.nodeName = nodeName;
+    this.settings = settings;
     this.refusal = refusal;
     this.opened = opened;
   }
@@ -128,7 +129,7 @@ final class TlsDetector extends ByteToMessageDecoder {
       }
       tls.setCloseNotifyFlushTimeoutMillis(CLOSES_WITHIN_MILLIS);
       here.pipeline()
-          .addLast(new InputBeforeClose(), tls, new ClientHandshake(nodeName, reads, opened))
+          .addLast(new InputBeforeClose(), tls, new ClientHandshake(settings, reads, opened))
           .remove(this); // passes on what it has read
     } else if (refusal.isEmpty()) {
       serveWithoutTls(here);

@@ -82,6 +82,17 @@ class HeaderAuthenticationTest {
   }
 
   @Test
+  void nameMayHaveColonsBeforeAGeneratedSecret() {
+    String uri = "spiffe://example.org/till";
+    String secret = Secrets.generate();
+    var till = new UserFeed.Stored("1", List.of("on", "#" + Secrets.storedGenerated(secret)));
+    feed.follow(new TreeMap<>(Map.of(uri, till)));
+
+    assertThat(userOf(basic(uri, secret)).name()).isEqualTo(uri);
+    assertRejected(basic(uri + "2", secret));
+  }
+
+  @Test
   void secretIsCheckedOnceForAConnectionUntilItIsReplaced() {
     storeShop(Secrets.storedGenerated("grün:blau"));
     assertThat(userOf(basic("shop", "grün:blau"))).isSameAs(userOf(basic("shop", "grün:blau")));

@@ -168,6 +168,7 @@ class SettingsTest {
                     Duration.ofMinutes(1),
                     TlsSettings.Clients.ON,
                     TlsSettings.ClientCertificates.OFF,
+                    TlsSettings.ClientUser.CN,
                     "memdi-node"),
                 settings.tls()),
         () ->

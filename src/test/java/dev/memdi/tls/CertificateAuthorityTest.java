@@ -2,6 +2,9 @@ package dev.memdi.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import dev.memdi.config.Settings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -42,15 +45,36 @@ class CertificateAuthorityTest {
     for (String host : List.of("10.0.0.2", "example.com", "x.kv.example.com", "node-1")) {
       assertThat(HostNames.include(node, host)).as(host).isFalse();
     }
-    assertThat(CertifiedUser.of(node, NODE)).isEmpty();
+    assertThat(userOf(node, "cn")).isEmpty();
   }
 
   @Test
   void certificateOfAClientNamesItsUser() throws Exception {
     authority.issueClient("shop, the \"first\"+CN=admin", YEAR);
 
-    assertThat(CertifiedUser.of(read("shop, the \"first\"+CN=admin"), NODE))
+    assertThat(userOf(read("shop, the \"first\"+CN=admin"), "cn"))
         .isEqualTo(Optional.of("shop, the \"first\"+CN=admin"));
+  }
+
+  private static Optional<String> userOf(X509Certificate certificate, String part) {
+    Config config = ConfigFactory.parseString("memdi.tls.client-user = " + part);
+    return CertifiedUser.of(certificate, Settings.from(config).tls());
+  }
+
+  @Test
+  void onlyTheChosenPartNamesTheUserAndOnlyIfItIsUnambiguous() throws Exception {
+    String uri = "spiffe://example.org/ns/shop/sa/Till";
+    authority.issueClient("both", List.of(uri), YEAR);
+    authority.issueClient("none", YEAR);
+    authority.issueClient("two", List.of(uri, uri + "2"), YEAR);
+    authority.issueNode("node", List.of(uri), NODE, YEAR);
+
+    assertThat(userOf(read("both"), "uri")).hasValue(uri);
+    assertThat(userOf(read("both"), "cn")).hasValue("both");
+    assertThat(userOf(read("two"), "cn")).hasValue("two");
+    for (String name : List.of("none", "two", "node")) {
+      assertThat(userOf(read(name), "uri")).as(name).isEmpty();
+    }
   }
 
   @Test

@@ -36,7 +36,7 @@ class TlsDetectorTest {
                 Certificates.read(settings, InstantSource.system()).current().clients(),
                 List.of(),
                 slowTasks::add,
-                settings.tls().nodeName(),
+                settings.tls(),
                 refusal,
                 _ -> served = true));
     return channel;

@@ -49,6 +49,7 @@ final class SettingsPlan {
           Map.entry(
               "client-.*|maxmemory-clients",
               "memdi.node.client-memory bounds all clients together"),
+          Map.entry("tls-auth-clients-user", "set memdi.tls.client-user, which is cn or uri"),
           Map.entry("tls-.*", "TLS has the JVM's protocols and ciphers, and files in memdi.tls"),
           Map.entry("enable-.*", "memdi has no DEBUG and no MODULE"),
           Map.entry("busy-reply-threshold", "memdi.scripts.max-steps bounds a script"));

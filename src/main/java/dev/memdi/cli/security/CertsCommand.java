@@ -43,8 +43,9 @@ public final class CertsCommand extends Subcommand {
 
   @Option(
       names = "--client",
-      paramLabel = "USER",
-      description = "A certificate by which a client authenticates as this user. Can be repeated.")
+      paramLabel = "USER[=URI]",
+      description =
+          "A certificate by which a client authenticates as this user, or as the URI if memdi.tls.client-user = uri. Can be repeated.")
   private List<String> clients = List.of();
 
   @Option(
@@ -81,8 +82,9 @@ public final class CertsCommand extends Subcommand {
         "--node-name %s: this is no DNS name".formatted(nodeName));
     require(
         days >= 1 && days <= MAX_DAYS, "--days %d: must be from 1 to %d".formatted(days, MAX_DAYS));
-    for (String user : clients) {
-      checkName("--client", user);
+    Map<String, List<String>> uris = new LinkedHashMap<>();
+    clients.forEach(text -> addClient(text, uris));
+    for (String user : uris.keySet()) {
       require(
           !hosts.containsKey(user),
           "--client %s: there is a node of that name; give it another one".formatted(user));
@@ -101,9 +103,10 @@ public final class CertsCommand extends Subcommand {
           made(node.getKey(), "for node " + String.join(", ", node.getValue()), out);
         }
       }
-      for (String user : clients) {
+      for (var client : uris.entrySet()) {
+        String user = client.getKey();
         if (isDue(authority, user, false, out)) {
-          authority.issueClient(user, lifetime);
+          authority.issueClient(user, client.getValue(), lifetime);
           made(user, "for clients of user " + user, out);
         }
       }
@@ -128,6 +131,15 @@ public final class CertsCommand extends Subcommand {
           "--node %s: '%s' is no host name and no IP address".formatted(text, host));
     }
     require(hosts.put(name, given) == null, "--node %s is given twice".formatted(name));
+  }
+
+  private void addClient(String text, Map<String, List<String>> uris) {
+    List<String> parts = List.of(text.split("=", 2));
+    require(
+        text.matches("[^:=]*(=[a-z]+://[\\w-]+[\\w.@/-]*)?"),
+        "--client %s: expected USER, or as in till=spiffe://example.org/till".formatted(text));
+    checkName("--client", parts.getFirst());
+    uris.put(parts.getFirst(), parts.subList(1, parts.size()));
   }
 
   private void checkName(String option, String name) {

@@ -6,9 +6,12 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.cli.admin.Ended;
 import dev.memdi.config.Settings;
 import dev.memdi.tls.Tls;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -72,6 +75,17 @@ class CertsCommandTest {
   }
 
   @Test
+  void clientMayGetAUri() throws Exception {
+    assertThat(run("--client=till=spiffe://example.org/till").code()).isZero();
+
+    try (InputStream in = Files.newInputStream(file("till.crt"))) {
+      var made = (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
+      assertThat(made.getSubjectAlternativeNames())
+          .containsExactly(List.of(6, "spiffe://example.org/till"));
+    }
+  }
+
+  @Test
   void clientNeverGetsTheFilesOfANode() throws Exception {
     Ended both = run("--node=a=localhost", "--client=a");
     assertThat(both.code()).isEqualTo(2);
@@ -116,6 +130,8 @@ class CertsCommandTest {
         "--node=CA=localhost", // the same file on some systems
         "--client=an-account-that-has-a-longer-name-than-any-certificate-can-contain",
         "--client=a/b",
+        "--client=a=b",
+        "--client=spiffe://example.org/till",
         "--node-name=memdi node",
         "--days=0"
       })

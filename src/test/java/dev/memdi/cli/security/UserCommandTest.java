@@ -179,6 +179,21 @@ class UserCommandTest {
   }
 
   @Test
+  void userOfAFileMayBeNamedByAUri() throws IOException {
+    String uri = "spiffe://example.org/ns/shop/sa/till";
+    assertThat(user("add", "ada", "--role", "admin")).isZero();
+    String before = Files.readString(file());
+
+    assertThat(user("add", uri, "--grant", "read default/a")).isZero();
+    assertThat(user("secret", uri)).isZero();
+    assertThat(authenticate(uri, out.toString().strip()))
+        .isInstanceOf(Authentication.Accepted.class);
+
+    assertThat(user("remove", uri)).isZero();
+    assertThat(file()).hasContent(before);
+  }
+
+  @Test
   void handWrittenPartsOfTheFileStay() throws IOException {
     String written =
         """

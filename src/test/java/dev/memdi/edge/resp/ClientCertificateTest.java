@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.tls.TestCertificates;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -48,6 +49,21 @@ class ClientCertificateTest {
       assertThat(client.call("SET", "carts:1", "x")).startsWith("-NOPERM");
       assertThat(client.call("RESET")).isEqualTo("+RESET");
       assertThat(client.call("GET", "orders:1")).isEqualTo("x");
+    }
+  }
+
+  @Test
+  void uriSignsItsUserInIfTheSettingSaysSo() throws Exception {
+    String uri = "spiffe://example.org/ns/shop/sa/till";
+    certificates.authority().issueClient("till", List.of(uri), Duration.ofDays(1));
+    String settings = "memdi.tls { client-certificates = accepted, client-user = uri }";
+    try (RespNode byUri = RespNode.startWithTls(1, settings, certificates);
+        RawRespClient till =
+            new RawRespClient(byUri.port(0), certificates.client("till").getSocketFactory())) {
+      assertThat(till.call("ACL", "SETUSER", "till", "on", "+@all")).isEqualTo("+OK");
+      assertThat(till.call("ACL", "WHOAMI")).isEqualTo("default");
+      assertThat(till.call("ACL", "SETUSER", uri, "on", "+@all")).isEqualTo("+OK");
+      assertThat(till.call("ACL", "WHOAMI")).isEqualTo(uri);
     }
   }
 

@@ -118,6 +118,10 @@ class ClusterUsersTest {
       memdiUser(asAdmin, "secret shop --keep-newest");
       assertThat(status(shop, "GET", "/kv/a:1:b", "")).isEqualTo(401);
       assertThat(status(second, "GET", "/kv/a:1:b", "")).isEqualTo(200);
+      String uri = "spiffe://example.org/ns/shop/sa/till";
+      memdiUser(asAdmin, "add " + uri + " --role reader");
+      assertThat(memdiUser(asAdmin, "list")).contains(uri + " cluster");
+      memdiUser(asAdmin, "remove " + uri);
       memdiUser(asAdmin, "remove shop");
       assertThat(redis.read()).isEqualTo("closed");
       List<String> lines = audit.lines().stream().filter(it -> it.contains("\"alone\"")).toList();
