@@ -113,6 +113,9 @@ class ArchiveIT {
     assertThat(content)
         .as("texts from jars")
         .contains("META-INF/LICENSE.txt in slf4j-api-", "META-INF/NOTICE in pekko-actor");
+    assertThat(content)
+        .as("the NOTICE that Netty's jars lack")
+        .contains("This product contains a modified portion of 'Apache Harmony'");
     try (Stream<Path> files = Files.walk(Path.of("src/packaging/licenses"))) {
       for (Path kept : files.filter(file -> file.toString().endsWith(".txt")).toList()) {
         String text = Files.readString(kept).replaceFirst("^Jars: .*\n", "").strip();
