@@ -50,6 +50,7 @@ class AuditOutcomesTest {
   private List<String> lines() {
     return audit.lines().stream()
         .filter(line -> line.contains("\"user\":\"auditor\""))
+        .filter(line -> !line.contains("\"action\":\"sign-in\"")) // no command of an operator
         .map(line -> line.replaceAll(".*\"action\":|\"\\w+\":|[\"}]", ""))
         .toList();
   }
