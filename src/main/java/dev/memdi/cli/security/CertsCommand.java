@@ -45,7 +45,8 @@ public final class CertsCommand extends Subcommand {
       names = "--client",
       paramLabel = "USER[=URI]",
       description =
-          "A certificate by which a client authenticates as this user, or as the URI if memdi.tls.client-user = uri. Can be repeated.")
+          "A certificate by which a client authenticates as this user, or as the URI if"
+              + " memdi.tls.client-user = uri. Can be repeated.")
   private List<String> clients = List.of();
 
   @Option(
