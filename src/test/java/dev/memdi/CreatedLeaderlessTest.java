@@ -8,6 +8,7 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.Durability;
 import dev.memdi.api.EngineNames;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspaces;
@@ -25,7 +26,8 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class CreatedLeaderlessTest extends OperatedCluster {
   private static LeaderlessKeyspace wanted(String name, int copies) {
-    return new LeaderlessKeyspace(name, 0, Ack.QUORUM, Consistency.ONE, Siblings.HIDDEN, copies);
+    return new LeaderlessKeyspace(
+        name, 0, Durability.MEMORY, Ack.QUORUM, Consistency.ONE, Siblings.HIDDEN, copies);
   }
 
   private void create(int node, LeaderlessKeyspace wanted) throws Exception {

@@ -108,6 +108,7 @@ class NodeWithoutDataTest {
                           new LeaderlessKeyspace(
                               "carts",
                               0,
+                              Durability.MEMORY,
                               Ack.QUORUM,
                               Consistency.QUORUM,
                               Siblings.HIDDEN,

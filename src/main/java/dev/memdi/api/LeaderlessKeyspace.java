@@ -43,12 +43,6 @@ public record LeaderlessKeyspace(
     }
   }
 
-  /** A keyspace in memory. */
-  public LeaderlessKeyspace(
-      String name, int number, Ack ack, Consistency read, Siblings siblings, int copies) {
-    this(name, number, Durability.MEMORY, ack, read, siblings, copies);
-  }
-
   /** This keyspace with another number. */
   public LeaderlessKeyspace from(int otherNumber) {
     return new LeaderlessKeyspace(name, otherNumber, durability, ack, read, siblings, copies);

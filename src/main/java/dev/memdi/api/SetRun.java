@@ -218,10 +218,6 @@ public final class SetRun implements Operation.Write {
       size = end;
     }
 
-    public int sizeInBytes() {
-      return size;
-    }
-
     /** Returns the run, and empties this builder. */
     public SetRun build() {
       if (size == 0) {

@@ -23,10 +23,6 @@ public final class UserFeed {
       rules = List.copyOf(rules);
     }
 
-    public Stored(String id, List<String> rules) {
-      this(id, rules, true);
-    }
-
     /** Leaves out the hashes. */
     @Override
     public String toString() {

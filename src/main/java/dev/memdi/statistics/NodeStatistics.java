@@ -48,11 +48,10 @@ public final class NodeStatistics implements Extension {
   }
 
   /**
-   * All figures at the time {@code nanos} of {@link System#nanoTime}. Only the leader of a shard
-   * counts its expired and evicted keys, so the figures of all nodes can be added.
+   * All figures at one time. Only the leader of a shard counts its expired and evicted keys, so the
+   * figures of all nodes can be added.
    */
   public record Snapshot(
-      long nanos,
       Map<Protocol, Latencies.Counts> latencies,
       long hits,
       long misses,
@@ -164,8 +163,7 @@ public final class NodeStatistics implements Extension {
   public Snapshot snapshot() {
     Map<Protocol, Latencies.Counts> counts = new EnumMap<>(Protocol.class);
     latencies.forEach((protocol, each) -> counts.put(protocol, each.counts()));
-    return new Snapshot(
-        System.nanoTime(), counts, hits.sum(), misses.sum(), keys.expired(), keys.evicted());
+    return new Snapshot(counts, hits.sum(), misses.sum(), keys.expired(), keys.evicted());
   }
 
   void add(Protocol protocol, long nanos, int requests, int found, int missed) {

@@ -51,7 +51,7 @@ class HeaderAuthenticationTest {
   }
 
   private void storeShop(String hash) {
-    var shop = new UserFeed.Stored("1", List.of("on", "role=reader", "#" + hash));
+    var shop = new UserFeed.Stored("1", List.of("on", "role=reader", "#" + hash), true);
     feed.follow(new TreeMap<>(Map.of("shop", shop)));
   }
 

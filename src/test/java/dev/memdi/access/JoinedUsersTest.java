@@ -70,7 +70,7 @@ class JoinedUsersTest {
   }
 
   private void store(String name, String id, String rules) {
-    catalog.put(name, new UserFeed.Stored(id, rules(rules).rules()));
+    catalog.put(name, new UserFeed.Stored(id, rules(rules).rules(), true));
     feed.follow(new TreeMap<>(catalog));
   }
 
@@ -306,7 +306,7 @@ class JoinedUsersTest {
   }
 
   private void cache(String name, String rules) {
-    catalog.put(name, new UserFeed.Stored(name, rules(rules).rules()));
+    catalog.put(name, new UserFeed.Stored(name, rules(rules).rules(), true));
     feed.assume(new TreeMap<>(catalog));
   }
 

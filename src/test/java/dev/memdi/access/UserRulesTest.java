@@ -209,7 +209,7 @@ class UserRulesTest {
       feed.follow(new TreeMap<>());
       assertThat(anybody.user().grants().isUnlimited()).isTrue();
 
-      feed.follow(new TreeMap<>(Map.of("default", new UserFeed.Stored("1", List.of("off")))));
+      feed.follow(new TreeMap<>(Map.of("default", new UserFeed.Stored("1", List.of("off"), true))));
       assertThat(Need.USER.isMetBy(anybody.user())).isFalse();
     }
   }

@@ -148,6 +148,7 @@ class KeyspaceEntriesTest {
             new LeaderlessKeyspace(
                 "carts",
                 0,
+                Durability.MEMORY,
                 Ack.QUORUM,
                 Consistency.ONE,
                 Siblings.HIDDEN,
@@ -155,6 +156,7 @@ class KeyspaceEntriesTest {
             new LeaderlessKeyspace(
                 "visits",
                 1,
+                Durability.MEMORY,
                 Ack.ONE,
                 Consistency.QUORUM,
                 new Siblings(true, Siblings.Blind.BESIDE),

@@ -21,8 +21,8 @@ import dev.memdi.api.Step;
 import dev.memdi.api.codec.ControlCodec;
 import dev.memdi.api.codec.ControlForms;
 import dev.memdi.api.codec.ControlRequest;
+import dev.memdi.command.LocalScripts;
 import dev.memdi.command.ScriptKeys;
-import dev.memdi.command.Scripts;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.routing.ShardCopy;
@@ -694,7 +694,7 @@ class ArrangedCommitsTest {
       this.home = home;
       this.coordinator =
           new TransactionCoordinator(
-              home, shards.size(), LIMITS, Scripts.local(this::runScript), rules, this);
+              home, shards.size(), LIMITS, new LocalScripts(this::runScript), rules, this);
       leaders.put(home, this);
     }
 

@@ -16,10 +16,10 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.LocalScripts;
 import dev.memdi.command.RandomCalls;
 import dev.memdi.command.RandomComparison;
 import dev.memdi.command.ScriptKeys;
-import dev.memdi.command.Scripts;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.routing.ShardCopy;
@@ -61,7 +61,7 @@ class BatchPipelineTest implements CoordinatorHost {
           0,
           1,
           new CoordinatorLimits(32 << 20, Duration.ofSeconds(3)),
-          Scripts.local(BatchPipelineTest::runScript),
+          new LocalScripts(BatchPipelineTest::runScript),
           StoreRules.SOUND,
           this);
   private final Deque<Sent> inFlight = new ArrayDeque<>();

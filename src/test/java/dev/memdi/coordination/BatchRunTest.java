@@ -7,7 +7,7 @@ import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.api.codec.LoggedCommand;
-import dev.memdi.command.Scripts;
+import dev.memdi.command.LocalScripts;
 import dev.memdi.store.StoreRules;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -33,7 +33,7 @@ class BatchRunTest {
             0,
             1,
             limits,
-            Scripts.NONE,
+            LocalScripts.NONE,
             StoreRules.SOUND,
             host,
             new ShardMessenger(host),

@@ -17,6 +17,7 @@ import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.ControlForms;
 import dev.memdi.api.codec.ControlRequest;
+import dev.memdi.command.LocalScripts;
 import dev.memdi.command.ScriptKeys;
 import dev.memdi.command.Scripts;
 import dev.memdi.command.registry.DataCommands;
@@ -80,7 +81,7 @@ final class CommitModel implements TransactionClients.Nodes {
   }
 
   CommitModel(long seed, StoreRules rules, Checked checked, int shardCount) {
-    this(seed, rules, checked, shardCount, Scripts.local(CommitModel::script));
+    this(seed, rules, checked, shardCount, new LocalScripts(CommitModel::script));
   }
 
   CommitModel(long seed, StoreRules rules, Checked checked, Scripts scripts) {

@@ -15,8 +15,8 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.command.LocalScripts;
 import dev.memdi.command.ScriptKeys;
-import dev.memdi.command.Scripts;
 import dev.memdi.sim.CommitBugs;
 import dev.memdi.sim.TransactionClients;
 import dev.memdi.store.StoreRules;
@@ -106,7 +106,7 @@ class OneClockTest {
     Clients(long seed, StoreRules rules, Map<String, Integer> checks) {
       this.model =
           new CommitModel(
-              seed, rules, TransactionClients.Checked.ALL, Scripts.local(OneClockTest::script));
+              seed, rules, TransactionClients.Checked.ALL, new LocalScripts(OneClockTest::script));
       this.random = new SplittableRandom(seed);
       this.checks = checks;
       for (int shard = 0; shard < CommitModel.SHARDS; shard++) {

@@ -17,7 +17,7 @@ import dev.memdi.api.resharding.RetirementResult;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.api.resharding.ShardLifecycle;
 import dev.memdi.api.resharding.ShardStatus;
-import dev.memdi.command.Scripts;
+import dev.memdi.command.LocalScripts;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.sim.TransactionClients;
@@ -195,7 +195,8 @@ class RetirementBatchTest {
       this.home = shards.get(home);
       var limits = new CoordinatorLimits(1 << 20, Duration.ofSeconds(3));
       this.coordinator =
-          new TransactionCoordinator(home, SHARDS, limits, Scripts.NONE, StoreRules.SOUND, this);
+          new TransactionCoordinator(
+              home, SHARDS, limits, LocalScripts.NONE, StoreRules.SOUND, this);
     }
 
     void retire() {

@@ -59,7 +59,8 @@ class ZoneFindingsTest {
 
   private void carts(int copies) {
     leaderless.add(
-        new LeaderlessKeyspace("carts", 0, Ack.QUORUM, Consistency.ONE, Siblings.HIDDEN, copies));
+        new LeaderlessKeyspace(
+            "carts", 0, Durability.MEMORY, Ack.QUORUM, Consistency.ONE, Siblings.HIDDEN, copies));
   }
 
   private void partition(int number, String... nodes) {

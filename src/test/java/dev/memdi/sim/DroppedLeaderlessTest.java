@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.LeaderlessKeyspace;
@@ -64,6 +65,7 @@ class DroppedLeaderlessTest {
         new LeaderlessKeyspace(
             "carts",
             number,
+            Durability.MEMORY,
             Ack.QUORUM,
             Consistency.ONE,
             Siblings.HIDDEN,

@@ -148,7 +148,8 @@ class SetRunPropertyTest {
   }
 
   private static void assertMalformed(Burst burst) {
-    assertThatThrownBy(() -> BurstDecoder.check(burst)).isInstanceOf(MalformedBytesException.class);
+    assertThatThrownBy(() -> new BurstDecoder(burst).forEachRemaining(_ -> {}))
+        .isInstanceOf(MalformedBytesException.class);
   }
 
   private static Burst twoWrites() {

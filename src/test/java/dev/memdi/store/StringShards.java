@@ -10,7 +10,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.Allowance;
-import dev.memdi.command.Scripts;
+import dev.memdi.command.LocalScripts;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitMessage;
@@ -70,7 +70,8 @@ final class StringShards {
   /** Runs steps on a snapshot of the shard, and commits their effects. */
   Outcome coordinate(Operation.Steps steps) {
     Table copy = MemoryTable.copyOf(twins.memory.state.cached()).orElseThrow();
-    var executor = new BatchExecutor(new MergedTable(new One(copy)), Scripts.NONE, () -> false);
+    var executor =
+        new BatchExecutor(new MergedTable(new One(copy)), LocalScripts.NONE, () -> false);
     Outcome outcome = executor.execute(steps, LARGE, Allowance.ANY);
     Bytes effects =
         new ShardEffects(

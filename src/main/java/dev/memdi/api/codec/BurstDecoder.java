@@ -89,17 +89,6 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
     return new WriteBounds(value, operation, memory, room, (first & BurstEncoder.NEARLY_FULL) != 0);
   }
 
-  /**
-   * Checks that a burst can be decoded to its end. A malformed burst in the log stops every
-   * replica, so a burst from an untrusted source must be checked before it is appended.
-   */
-  public static void check(Burst burst) {
-    BurstDecoder commands = new BurstDecoder(burst);
-    while (commands.hasNext()) {
-      commands.next();
-    }
-  }
-
   public long incarnation() {
     return incarnation;
   }

@@ -36,11 +36,6 @@ public sealed interface LoggedCommand {
       @Nullable ControlRequest control,
       @Nullable Omission omission)
       implements LoggedCommand {
-    /** Creates a write of a burst of version 1. */
-    public Client(
-        long incarnation, long floor, long sequence, Operation.Write write, WriteBounds bounds) {
-      this(incarnation, floor, sequence, write, bounds, false, Allowance.ANY, null, null);
-    }
 
     public Client reducedTo(Operation.Write rest, Omission refused) {
       return new Client(

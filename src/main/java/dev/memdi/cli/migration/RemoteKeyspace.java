@@ -18,7 +18,6 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A keyspace of a cluster, whose keys are read from the copy that backups use. */
@@ -40,10 +39,6 @@ public record RemoteKeyspace(NodeClient node, KeyspacesJson.Entry entry) {
         .orElseThrow(() ->
             new ImportException(
                 "there is no keyspace %s: create it with memdi keyspace create".formatted(name)));
-  }
-
-  String query() {
-    return ClusterCommand.query(Map.of("keyspace", entry.keyspace()));
   }
 
   /** The quota, and the memory of all nodes for one replica of each shard. */
@@ -108,7 +103,7 @@ public record RemoteKeyspace(NodeClient node, KeyspacesJson.Entry entry) {
    * since it was found, so each attempt needs {@link #current}.
    */
   public void read(Visitor visitor) throws IOException {
-    // not query(): by its timeout, nodes recognize readers that would overlook a resharding
+    // by this timeout, nodes recognize readers that would overlook a resharding
     String query = "?timeout=20s&keyspace=" + ClusterCommand.escape(entry.keyspace());
     int count = entry.isLeaderless() ? 1 : entry.shards();
     for (int first = 0; first < entry.shards(); first += count) {

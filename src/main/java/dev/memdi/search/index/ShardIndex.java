@@ -283,14 +283,10 @@ public final class ShardIndex implements AutoCloseable {
   }
 
   /**
-   * Estimates the heap from the current documents, with an allowance for removed ones. A measured
-   * size would fall only at the next merge, and eviction would delete keys until then.
+   * Estimates the heap with that many times the current documents, with an allowance for removed
+   * ones. A measured size would fall only at the next merge, and eviction would delete keys until
+   * then.
    */
-  public long bytes() {
-    return bytesAt(1);
-  }
-
-  /** Estimates the heap with that many times the documents. */
   public long bytesAt(double factor) {
     long ofVectors = vectors.values().stream().mapToLong(VectorIndex::bytes).sum();
     return (documents.isEmpty() ? 0 : FIRST_DOCUMENT_BYTES)

@@ -169,7 +169,13 @@ class RecordJsonTest {
             new Quota(0, 9, 0));
     var carts =
         new LeaderlessKeyspace(
-            "carts", Keyspaces.FIRST_CREATED, Ack.ONE, Consistency.QUORUM, Siblings.HIDDEN, 2);
+            "carts",
+            Keyspaces.FIRST_CREATED,
+            Durability.MEMORY,
+            Ack.ONE,
+            Consistency.QUORUM,
+            Siblings.HIDDEN,
+            2);
 
     assertThat(
             written(

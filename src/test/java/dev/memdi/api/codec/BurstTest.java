@@ -52,8 +52,7 @@ class BurstTest {
       for (int i = 0; i < writes.size(); i++) {
         encoder.add(sequences.get(i), writes.get(i));
         expected.add(
-            new LoggedCommand.Client(
-                incarnation, floor, sequences.get(i), writes.get(i), WriteBounds.WIDEST));
+            ofVersion1(incarnation, floor, sequences.get(i), writes.get(i), WriteBounds.WIDEST));
       }
       int size = encoder.sizeInBytes();
       Burst burst = encoder.build(floor);
@@ -111,9 +110,7 @@ class BurstTest {
     encoder.add(7, write);
     encoder.add(8, write);
     assertThat(commandsOf(encoder.build(7)))
-        .containsExactly(
-            new LoggedCommand.Client(1, 7, 7, write, bounds),
-            new LoggedCommand.Client(1, 7, 8, write, bounds));
+        .containsExactly(ofVersion1(1, 7, 7, write, bounds), ofVersion1(1, 7, 8, write, bounds));
   }
 
   @Property
@@ -121,16 +118,13 @@ class BurstTest {
     BurstEncoder encoder = new BurstEncoder(1, new WriteBounds(5, 6));
     encoder.add(7, write);
     assertThat(commandsOf(BurstEncoder.without(Room.FULL, encoder.build(7))))
-        .containsExactly(
-            new LoggedCommand.Client(1, 7, 7, write, new WriteBounds(5, 6, Room.FULL)));
+        .containsExactly(ofVersion1(1, 7, 7, write, new WriteBounds(5, 6, Room.FULL)));
     encoder.add(7, write);
     assertThat(commandsOf(BurstEncoder.without(Room.OVER_QUOTA, encoder.build(7))))
-        .containsExactly(
-            new LoggedCommand.Client(1, 7, 7, write, new WriteBounds(5, 6, Room.OVER_QUOTA)));
+        .containsExactly(ofVersion1(1, 7, 7, write, new WriteBounds(5, 6, Room.OVER_QUOTA)));
     encoder.add(7, write);
     assertThat(commandsOf(BurstEncoder.without(Room.DISK_FULL, encoder.build(7))))
-        .containsExactly(
-            new LoggedCommand.Client(1, 7, 7, write, new WriteBounds(5, 6, Room.DISK_FULL)));
+        .containsExactly(ofVersion1(1, 7, 7, write, new WriteBounds(5, 6, Room.DISK_FULL)));
     assertThat(BurstEncoder.without(Room.FULL, BurstEncoder.forget(4)))
         .isEqualTo(BurstEncoder.forget(4));
   }
@@ -253,7 +247,7 @@ class BurstTest {
   }
 
   private static void malformed(String message, Burst burst) {
-    assertThatThrownBy(() -> BurstDecoder.check(burst))
+    assertThatThrownBy(() -> commandsOf(burst))
         .isInstanceOf(MalformedBytesException.class)
         .hasMessageContaining(message);
   }
@@ -262,5 +256,11 @@ class BurstTest {
     List<LoggedCommand> commands = new ArrayList<>();
     new BurstDecoder(burst).forEachRemaining(commands::add);
     return commands;
+  }
+
+  private static LoggedCommand ofVersion1(
+      long incarnation, long floor, long sequence, Operation.Write write, WriteBounds bounds) {
+    return new LoggedCommand.Client(
+        incarnation, floor, sequence, write, bounds, false, Allowance.ANY, null, null);
   }
 }

@@ -59,7 +59,7 @@ class UserChangesTest {
   private void store(int users, List<String> patterns) {
     List<String> rules = new ArrayList<>(List.of("on"));
     rules.addAll(patterns);
-    var entry = UserEntries.entry(new UserFeed.Stored("1", rules)).toBytes();
+    var entry = UserEntries.entry(new UserFeed.Stored("1", rules, true)).toBytes();
     for (int i = 0; i < users; i++) {
       var set = Operation.Set.of(UserEntries.keyOf("old" + i), entry);
       router.submit(ClusterCatalog.request(set, TIMEOUT), _ -> {});

@@ -4,6 +4,7 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.NodeId;
@@ -23,7 +24,8 @@ public final class TestCatalogs {
   /** The configured leaderless keyspace {@code carts}. */
   public static List<LeaderlessKeyspace> carts(int copies) {
     return List.of(
-        new LeaderlessKeyspace("carts", 0, Ack.QUORUM, Consistency.ONE, Siblings.HIDDEN, copies));
+        new LeaderlessKeyspace(
+            "carts", 0, Durability.MEMORY, Ack.QUORUM, Consistency.ONE, Siblings.HIDDEN, copies));
   }
 
   /** A catalog whose entries were all written at its last revision. */

@@ -39,7 +39,7 @@ class BorrowedUsersTest {
   }
 
   private static ClusterCatalog withUser(long epoch, String name) {
-    var entry = UserEntries.entry(new UserFeed.Stored("1", List.of("on")));
+    var entry = UserEntries.entry(new UserFeed.Stored("1", List.of("on"), true));
     return new ClusterCatalog(
         epoch,
         new TreeMap<>(

@@ -75,8 +75,8 @@ class CatalogImportTest {
   void usersStay() {
     Map<String, UserFeed.Stored> users =
         Map.of(
-            "default", new UserFeed.Stored("1", List.of("off")),
-            "shop", new UserFeed.Stored("2", List.of("on", "#" + "5e".repeat(32), "~a:*")));
+            "default", new UserFeed.Stored("1", List.of("off"), true),
+            "shop", new UserFeed.Stored("2", List.of("on", "#" + "5e".repeat(32), "~a:*"), true));
     TreeMap<Key, ClusterCatalog.Stored> entries = new TreeMap<>();
     users.forEach((name, user) ->
         entries.put(

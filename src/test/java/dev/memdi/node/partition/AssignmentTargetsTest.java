@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Ack;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Siblings;
@@ -31,7 +32,8 @@ class AssignmentTargetsTest {
           CatalogEntry.EMPTY.with("state", "in").with("zone", zones[i]));
     }
     return AssignmentAgreement.targets(
-        new LeaderlessKeyspace("carts", 0, Ack.ONE, Consistency.ONE, Siblings.HIDDEN, copies),
+        new LeaderlessKeyspace(
+            "carts", 0, Durability.MEMORY, Ack.ONE, Consistency.ONE, Siblings.HIDDEN, copies),
         TestCatalogs.of(2, entries));
   }
 

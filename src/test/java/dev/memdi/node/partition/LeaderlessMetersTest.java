@@ -7,6 +7,7 @@ import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.Durability;
 import dev.memdi.api.EngineNames;
 import dev.memdi.api.Key;
 import dev.memdi.api.LeaderlessKeyspace;
@@ -31,7 +32,13 @@ import org.junit.jupiter.api.Timeout;
 class LeaderlessMetersTest {
   private static final LeaderlessKeyspace CARTS =
       new LeaderlessKeyspace(
-          "carts", 0, Ack.QUORUM, Consistency.ONE, Siblings.HIDDEN, LeaderlessKeyspace.EVERYWHERE);
+          "carts",
+          0,
+          Durability.MEMORY,
+          Ack.QUORUM,
+          Consistency.ONE,
+          Siblings.HIDDEN,
+          LeaderlessKeyspace.EVERYWHERE);
 
   private static <T> T now(CompletionStage<T> answer) throws Exception {
     return answer.toCompletableFuture().get(30, TimeUnit.SECONDS);

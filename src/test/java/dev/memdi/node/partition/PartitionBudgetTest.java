@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.Durability;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Siblings;
@@ -35,6 +36,7 @@ class PartitionBudgetTest {
         new LeaderlessKeyspace(
             "created",
             Keyspaces.FIRST_CREATED + number,
+            Durability.MEMORY,
             Ack.QUORUM,
             Consistency.ONE,
             new Siblings(false, Siblings.Blind.REPLACE),

@@ -137,7 +137,7 @@ class IndexFootprintTest {
     long before = LiveHeap.bytes();
     for (ShardIndex index : indexes) {
       double bytes = size.bytesOfEach * RANDOM.nextDouble(0.7, 1.3);
-      while (index.bytes() < bytes) {
+      while (index.bytesAt(1) < bytes) {
         put.accept(index, index.documents());
       }
     }
@@ -162,6 +162,6 @@ class IndexFootprintTest {
       }
       IndexFixture.searchAll(index);
     }
-    return indexes.stream().mapToLong(ShardIndex::bytes).sum();
+    return indexes.stream().mapToLong(index -> index.bytesAt(1)).sum();
   }
 }

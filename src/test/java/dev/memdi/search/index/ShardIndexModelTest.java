@@ -73,7 +73,7 @@ class ShardIndexModelTest {
         compareWithShards(whole, shards, "(" + filter.text() + ")=>[KNN 5 @v $q]");
       }
       rows.keySet().forEach(whole::remove);
-      assertThat(whole.index.bytes()).isZero();
+      assertThat(whole.index.bytesAt(1)).isZero();
     }
     assertThat(scratch).isEmptyDirectory();
   }

@@ -103,7 +103,7 @@ class ShardIndexTest {
   @Test
   void oneLongWordDoesNotKeepALargeDocumentOnTheHeap() {
     docs.put("a", "tea ".repeat(100_000) + "x".repeat(33_000));
-    assertThat(docs.index.bytes()).isLessThan(1000);
+    assertThat(docs.index.bytesAt(1)).isLessThan(1000);
     assertThat(docs.index.lastError()).contains("32 KiB");
   }
 
@@ -161,7 +161,7 @@ class ShardIndexTest {
     assertThat(docs.keys("tea")).containsExactly("0", "1");
     docs.remove(0);
     docs.remove(1);
-    assertThat(docs.index.bytes()).isZero();
+    assertThat(docs.index.bytesAt(1)).isZero();
   }
 
   @Test
@@ -275,7 +275,7 @@ class ShardIndexTest {
     var values = new DocumentReader(definition).values(SourceDocument.hash(_ -> Bytes.utf8(words)));
     try (ShardIndex index = IndexFactory.inMemory().open(definition, shards)) {
       IntStream.range(0, documents).forEach(i -> index.put(Key.utf8("key" + i), 1, values));
-      return index.bytes();
+      return index.bytesAt(1);
     }
   }
 

@@ -75,7 +75,7 @@ class VectorIndexTest {
         assertThat(docs.keys(field + ":[VECTOR_RANGE 100 $q]")).containsExactly("k0", "k1");
       }
       IntStream.range(0, 40).forEach(key -> docs.remove("k" + key));
-      assertThat(docs.index.bytes()).isZero();
+      assertThat(docs.index.bytesAt(1)).isZero();
     }
   }
 

@@ -17,6 +17,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.Allowance;
+import dev.memdi.command.LocalScripts;
 import dev.memdi.command.Scripts;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.store.BatchExecutor;
@@ -151,7 +152,7 @@ class MergedTableTest implements LocalShards {
     Key hash = Database.key(Database.SCRIPTS, Bytes.utf8("texts"));
     Map<Bytes, Bytes> model = new HashMap<>();
     Scripts scripts =
-        Scripts.local((_, keys) -> {
+        new LocalScripts((_, keys) -> {
           Map<Bytes, Bytes> seen = new HashMap<>(model);
           for (int i = 0; i < 6; i++) {
             Bytes field = Bytes.utf8("f" + random.nextInt(3));
