@@ -17,6 +17,7 @@ import dev.memdi.testkit.MemdiTestKit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,7 +67,8 @@ class ReshardedNodesTest {
           new AdminCommand.CreateKeyspace(
               new Keyspace(
                   "brief", 0, 1, like.durability(), like.onMajorityLoss(), like.ack(), like.read()),
-              "rocksdb"));
+              "rocksdb",
+              Optional.empty()));
       execute(node, new AdminCommand.LimitKeyspace("default", new Quota(0, 1, 0)));
       for (String name : List.of("default", "large", "brief")) {
         join(node.keyspace(name).set(KEY, Bytes.utf8(name)));

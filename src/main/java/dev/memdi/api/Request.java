@@ -36,19 +36,9 @@ public record Request(
     }
   }
 
-  /** A request that ends at its timeout. */
-  public Request(
-      Operation operation,
-      Ack ack,
-      Consistency consistency,
-      Duration timeout,
-      Optional<WriteNumber> number) {
-    this(operation, ack, consistency, timeout, number, Patience.NONE);
-  }
-
-  /** A request that no client retries. */
+  /** A request that ends at its timeout, and that no client retries. */
   public Request(Operation operation, Ack ack, Consistency consistency, Duration timeout) {
-    this(operation, ack, consistency, timeout, Optional.empty());
+    this(operation, ack, consistency, timeout, Optional.empty(), Patience.NONE);
   }
 
   /** Returns a request for another operation with the same options. */

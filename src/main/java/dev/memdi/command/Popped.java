@@ -47,10 +47,6 @@ public record Popped(CommandCall push, long deadline) {
   private static final Bytes ZADD = Bytes.utf8("zadd");
   private static final Bytes NX = Bytes.utf8("nx");
 
-  public Popped(CommandCall push) {
-    this(push, NO_DEADLINE);
-  }
-
   /** Whether a step is a pop. A move is none, since its element stays in a list. */
   public static boolean isPop(Step step) {
     return nameOfPop(step) != null;
@@ -141,7 +137,7 @@ public record Popped(CommandCall push, long deadline) {
   /** Reads the call of a {@link #step}. */
   public static Popped ofReturn(CommandCall call) {
     if (!isReturnWithDeadline(call)) {
-      return new Popped(call);
+      return new Popped(call, NO_DEADLINE);
     }
     List<Bytes> push = call.words().subList(2, call.words().size());
     return new Popped(

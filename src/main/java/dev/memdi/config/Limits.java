@@ -52,10 +52,6 @@ public record Limits(
   private static final int MIN_AUTO_VALUE = 16 << 20;
   private static final long MIN_AUTO_MESSAGE = 32 << 20;
 
-  static Limits read(ConfigReader reader) {
-    return read(reader, Runtime.getRuntime().maxMemory());
-  }
-
   static Limits read(ConfigReader reader, long heap) {
     long usable = Math.max(1, heap - OWN_NEEDS);
     long memory = reader.bytesOrShare("memdi.limits.memory", "the heap").of(usable);

@@ -115,7 +115,7 @@ public record Settings(
     RaftSettings raft = RaftSettings.read(reader);
     StoreSettings store = StoreSettings.read(reader, keyspaces);
     EngineSettings engines = EngineSettings.read(reader, keyspaces);
-    Limits limits = Limits.read(reader);
+    Limits limits = Limits.read(reader, Runtime.getRuntime().maxMemory());
     ScriptSettings scripts = ScriptSettings.read(reader);
     AccessSettings access = AccessSettings.read(reader);
     TlsSettings tls = TlsSettings.read(reader);

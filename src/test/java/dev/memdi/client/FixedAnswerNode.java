@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 /** Serves a keyspace without leaders: gives the same answer to each request. */
 final class FixedAnswerNode implements AutoCloseable {
   private static final RequestOptions DEFAULTS =
-      new RequestOptions(Ack.QUORUM, Consistency.LOCAL, Duration.ofSeconds(5));
+      new RequestOptions(Ack.QUORUM, Consistency.LOCAL, Duration.ofSeconds(5), /* waits= */ false);
 
   private final String name;
   private final Outcome answer;

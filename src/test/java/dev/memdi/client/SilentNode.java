@@ -24,7 +24,8 @@ import javax.net.ServerSocketFactory;
 /** Accepts clients like a node, and then neither reads nor says anything by itself. */
 final class SilentNode implements AutoCloseable {
   private static final RequestOptions DEFAULTS =
-      new RequestOptions(Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5));
+      new RequestOptions(
+          Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5), /* waits= */ false);
 
   private final ServerSocket listener;
   private final Duration authentication;

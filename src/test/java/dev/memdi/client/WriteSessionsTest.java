@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 
 class WriteSessionsTest {
   private static final RequestOptions OPTIONS =
-      new RequestOptions(Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5));
+      new RequestOptions(
+          Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5), /* waits= */ false);
 
   private final AtomicLong wallMillis = new AtomicLong(1_000);
   private final WriteSessions sessions = new WriteSessions(wallMillis::get, 0);

@@ -50,7 +50,8 @@ class PopTicketsTest {
 
   private void popByBusyWorker(long ticket) {
     List<Bytes> push = List.of(Bytes.utf8("lpush"), Bytes.utf8("jobs"), Bytes.utf8("job"));
-    Popped popped = new Popped(new CommandCall(push, List.of(1), 0, 0, ticket, 0));
+    Popped popped =
+        new Popped(new CommandCall(push, List.of(1), 0, 0, ticket, 0), Popped.NO_DEADLINE);
     tickets.add(popped);
     tickets.received(List.of(popped), /* mayWait= */ true);
   }

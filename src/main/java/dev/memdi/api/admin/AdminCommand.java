@@ -142,12 +142,9 @@ public sealed interface AdminCommand {
    */
   record CreateKeyspace(Keyspace keyspace, String engine, Optional<EvictionPolicy> eviction)
       implements AdminCommand {
-    public CreateKeyspace(Keyspace keyspace, String engine) {
-      this(keyspace, engine, Optional.empty());
-    }
 
     public CreateKeyspace(Keyspace keyspace) {
-      this(keyspace, EngineNames.MEMORY);
+      this(keyspace, EngineNames.MEMORY, Optional.empty());
     }
   }
 

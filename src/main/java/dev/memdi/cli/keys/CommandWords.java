@@ -28,7 +28,7 @@ final class CommandWords implements CompletingParsedLine {
   private int lastStart;
   private int lastEnd = -1;
 
-  private CommandWords(String line) {
+  CommandWords(String line) {
     this.line = line;
     while (at < line.length() && line.charAt(at) != '\n') {
       if (Character.isWhitespace(line.charAt(at))) {
@@ -39,10 +39,6 @@ final class CommandWords implements CompletingParsedLine {
         lastEnd = at;
       }
     }
-  }
-
-  static CommandWords of(String line) {
-    return new CommandWords(line);
   }
 
   /** The words before the cursor. The last one is to be completed, and may be empty. */

@@ -243,7 +243,7 @@ final class Repl {
       if (rest.stripLeading().startsWith("#")) {
         rest = rest.stripLeading().replaceFirst("[^\\n]*", "");
       } else {
-        CommandWords words = CommandWords.of(rest.stripLeading());
+        CommandWords words = new CommandWords(rest.stripLeading());
         code = run(words);
         if (code != ExitCode.OK) {
           nameFalseSpace(String.join(" ", words.words()));

@@ -31,10 +31,6 @@ public record RequestOptions(Ack ack, Consistency consistency, Duration timeout,
   /** Added to the number of the ack. */
   private static final int WAITS = 64;
 
-  public RequestOptions(Ack ack, Consistency consistency, Duration timeout) {
-    this(ack, consistency, timeout, false);
-  }
-
   public static RequestOptions of(Request request) {
     return new RequestOptions(
         request.ack(),

@@ -36,7 +36,7 @@ class CommandWordsTest {
           $'\\xc3\\xbc\\u20ac\\'\\\\' | ü€'\\
           """)
   void wordIsNotExpanded(String typed, String word) {
-    CommandWords words = CommandWords.of(" set  k " + typed + " ");
+    CommandWords words = new CommandWords(" set  k " + typed + " ");
 
     assertThat(words.problem()).isEmpty();
     assertThat(words.words()).containsExactly("set", "k", word);
@@ -61,7 +61,7 @@ class CommandWordsTest {
           {\\"a\\":1}                  | {"a":1}
           """)
   void escapesOfEarlierFilesKeepTheirMeaning(String typed, String word) {
-    CommandWords words = CommandWords.of("set " + typed + " " + typed);
+    CommandWords words = new CommandWords("set " + typed + " " + typed);
 
     assertThat(words.problem()).isEmpty();
     assertThat(words.words()).containsExactly("set", word, word);
@@ -69,7 +69,7 @@ class CommandWordsTest {
 
   @Test
   void longWordNeedsNoDeepStack() {
-    assertThat(CommandWords.of("a\\ ".repeat(100_000)).word()).hasSize(200_000);
+    assertThat(new CommandWords("a\\ ".repeat(100_000)).word()).hasSize(200_000);
   }
 
   @ParameterizedTest
@@ -88,7 +88,7 @@ class CommandWordsTest {
           set k $'\\udc80'      | the escapes
           """)
   void lineThatCouldBeMisreadIsRefused(String line, String why) {
-    assertThat(CommandWords.of(line).problem().orElseThrow()).contains(why);
+    assertThat(new CommandWords(line).problem().orElseThrow()).contains(why);
   }
 
   @Test
@@ -109,7 +109,7 @@ class CommandWordsTest {
 
       assertThat(shown + TerminalText.line(text) + TerminalText.masked(text) + Bytes.wrap(bytes))
           .doesNotContainPattern("[\\x00-\\x1f\\x7f-\\x9f\\u202e\\u2028\\p{Cs}]");
-      CommandWords read = CommandWords.of(shown + " " + shown);
+      CommandWords read = new CommandWords(shown + " " + shown);
       assertThat(read.problem()).as(shown).isEmpty();
       assertThat(read.words()).as(shown).hasSize(2);
       assertThat(TerminalText.encode(read.word())).as(shown).isEqualTo(bytes);

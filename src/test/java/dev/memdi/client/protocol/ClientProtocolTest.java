@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 class ClientProtocolTest {
   private static final RequestOptions OPTIONS =
-      new RequestOptions(Ack.DISK, Consistency.LOCAL, Duration.ofMillis(1234));
+      new RequestOptions(Ack.DISK, Consistency.LOCAL, Duration.ofMillis(1234), /* waits= */ false);
 
   private static List<ClientMessage> requests() {
     Operation set =
@@ -70,7 +70,8 @@ class ClientProtocolTest {
   private static ClusterMap map(Optional<SessionTicket> ticket, boolean leaderless) {
     return new ClusterMap(
         "k",
-        new RequestOptions(Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofMillis(100)),
+        new RequestOptions(
+            Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofMillis(100), /* waits= */ false),
         2,
         Long.MAX_VALUE,
         "a",

@@ -313,7 +313,8 @@ class KeyspaceRouterTest {
     merged.serve();
     var _ = old.take();
     List<Bytes> push = List.of(Bytes.utf8("lpush"), Bytes.utf8("b"), Bytes.utf8("job"));
-    List<Popped> pops = List.of(new Popped(DataCommands.of(push).step(push, 0, 1, 7).call()));
+    List<Popped> pops =
+        List.of(new Popped(DataCommands.of(push).step(push, 0, 1, 7).call(), Popped.NO_DEADLINE));
     router.report(pops, Delivery.FAILED);
     router.report(pops, Delivery.RECEIVED);
     assertThat(old.sessions.getFirst().getAllReceived())

@@ -106,7 +106,7 @@ public final class MemdiCommands {
     Limits limits = call.backend().settings().limits();
     return new ClusterMap(
         keyspace.name(),
-        new RequestOptions(defaults.ack(), defaults.read(), defaults.timeout()),
+        new RequestOptions(defaults.ack(), defaults.read(), defaults.timeout(), /* waits= */ false),
         Math.max(limits.value(), limits.key()),
         limits.message(),
         map.self().name(),
