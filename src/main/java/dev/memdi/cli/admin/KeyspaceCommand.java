@@ -46,6 +46,12 @@ public final class KeyspaceCommand extends CommandGroup {
   @Mixin
   private NodesOption at = new NodesOption();
 
+  /** A command whose only parameter is a keyspace that exists. */
+  abstract static class OfKeyspace extends ClusterCommand {
+    @Parameters(paramLabel = "NAME", description = "The name of the keyspace.")
+    String name = "";
+  }
+
   @Command(
       name = "create",
       abbreviateSynopsis = true,
@@ -287,10 +293,7 @@ public final class KeyspaceCommand extends CommandGroup {
         "  memdi keyspace quota carts --none",
         ""
       })
-  public static final class Limit extends ClusterCommand {
-    @Parameters(paramLabel = "NAME", description = "The name of the keyspace.")
-    private String name = "";
-
+  public static final class Limit extends OfKeyspace {
     @Mixin private QuotaOptions quota = new QuotaOptions();
 
     @Option(names = "--none", description = "Remove all limits.")
@@ -357,10 +360,7 @@ public final class KeyspaceCommand extends CommandGroup {
         "  memdi keyspace freeze orders",
         ""
       })
-  public static final class FreezeOne extends ClusterCommand {
-    @Parameters(paramLabel = "NAME", description = "The name of the keyspace.")
-    private String name = "";
-
+  public static final class FreezeOne extends OfKeyspace {
     @Override
     protected void run(NodeClient node) throws IOException {
       submit(node, Endpoint.FREEZE.at(escape(name)).with(query(Map.of())));
@@ -368,10 +368,7 @@ public final class KeyspaceCommand extends CommandGroup {
   }
 
   @Command(name = "thaw", description = "Makes a frozen keyspace serve its clients again.")
-  public static final class Thaw extends ClusterCommand {
-    @Parameters(paramLabel = "NAME", description = "The name of the keyspace.")
-    private String name = "";
-
+  public static final class Thaw extends OfKeyspace {
     @Override
     protected void run(NodeClient node) throws IOException {
       submit(node, Endpoint.THAW.at(escape(name)).with(query(Map.of())));
@@ -387,10 +384,7 @@ public final class KeyspaceCommand extends CommandGroup {
             + " configuration any more, or is in memory now. All nodes must be running for that.",
         ""
       })
-  public static final class Drop extends ClusterCommand {
-    @Parameters(paramLabel = "NAME", description = "The name of the keyspace.")
-    private String name = "";
-
+  public static final class Drop extends OfKeyspace {
     @Mixin private Confirmation.Typed confirmation;
 
     @Override

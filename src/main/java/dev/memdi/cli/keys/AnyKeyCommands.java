@@ -115,17 +115,13 @@ final class AnyKeyCommands {
 
     @Override
     protected void run(NodeClient node) throws IOException {
-      if (keys.isEmpty() == prefix.isEmpty()) {
-        throw usageError("name either keys or a --prefix");
-      }
+      require(keys.isEmpty() != prefix.isEmpty(), "name either keys or a --prefix");
       if (keys.size() == 1) {
         var _ = delete(node, keys.getFirst());
         print("{\"deleted\":true}", "ok");
         return;
       }
-      if (!conditions.headers().isEmpty()) {
-        throw usageError("--if-revision and --context are for a single key");
-      }
+      require(conditions.headers().isEmpty(), "--if-revision and --context are for a single key");
       for (String key : keys) {
         deleteIfThere(node, key);
       }

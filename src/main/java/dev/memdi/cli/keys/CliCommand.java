@@ -228,9 +228,7 @@ public final class CliCommand extends Subcommand implements CommandEnvironment {
       }
       return CallCommand.run(spec.commandLine(), List.of(), unknown);
     }
-    if (streams.in().isEmpty()) {
-      throw usageError("the line has no command");
-    }
+    require(streams.in().isPresent(), "the line has no command");
     var _ = at.nodes(); // refuses a wrong address before the first command
     at.given().ifPresent(urls -> environment.put(NodesOption.VARIABLE, urls));
     PrintWriter out = spec.commandLine().getOut();

@@ -8,6 +8,7 @@ import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.StandardStreams;
 import dev.memdi.cli.terminal.TerminalText;
 import dev.memdi.cli.terminal.UndecodedText;
+import dev.memdi.config.DurableFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -15,7 +16,6 @@ import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -209,13 +209,8 @@ final class Repl {
   private static Path createPrivate(Path history) throws IOException {
     if (!Files.exists(history)) {
       Files.createDirectories(history.toAbsolutePath().getParent());
-      if (history.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-        var owner =
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-        Files.createFile(history, owner);
-      } else {
-        Files.createFile(history); // on Windows, it inherits the permissions of the home directory
-      }
+      // on Windows, it inherits the permissions of the home directory
+      Files.createFile(history, DurableFile.privateMode(history));
     }
     return history;
   }

@@ -144,12 +144,11 @@ final class ValueCommands {
 
     @Override
     protected void run(NodeClient node) throws IOException {
-      if (value.isPresent() == file.isPresent()) {
-        throw usageError(
-            value.isEmpty()
-                ? "Missing required parameter: 'VALUE'"
-                : "give either a value or --file");
-      }
+      require(
+          value.isPresent() != file.isPresent(),
+          value.isEmpty()
+              ? "Missing required parameter: 'VALUE'"
+              : "give either a value or --file");
       readRedisOptions();
       byte[] bytes = value.isPresent() ? TerminalText.encode(value.get()) : content(file.get());
       String revision = node.writeKey("PUT", route("", Map.of("ttl", ttl)), headers(), bytes);
@@ -181,16 +180,13 @@ final class ValueCommands {
 
     private String number(String option, Iterator<String> arguments) {
       String number = arguments.hasNext() ? arguments.next() : "";
-      if (!number.matches("\\d+")) {
-        throw usageError(option + " needs a whole number; --ttl takes times such as 2h");
-      }
+      require(
+          number.matches("\\d+"), option + " needs a whole number; --ttl takes times such as 2h");
       return number;
     }
 
     private void expire(String time) {
-      if (!ttl.isEmpty()) {
-        throw usageError("the TTL is given twice");
-      }
+      require(ttl.isEmpty(), "the TTL is given twice");
       ttl = time;
     }
 

@@ -222,9 +222,7 @@ public final class LocalCommand extends Subcommand {
 
   /** Returns the nodes to start. Throws if the options are wrong. */
   List<LocalNode> plan() {
-    if (nodes < 1) {
-      throw usageError("--nodes " + nodes + ": must be at least 1");
-    }
+    require(nodes >= 1, "--nodes " + nodes + ": must be at least 1");
     if (inMemory && durability.filter(chosen -> chosen != Durability.MEMORY).isPresent()) {
       throw usageError(
           "--in-memory and --durability "
@@ -284,19 +282,17 @@ public final class LocalCommand extends Subcommand {
   }
 
   private void checkRange(String option, int first) {
-    if (first < 1 || first + nodes - 1 > MAX_PORT) {
-      throw usageError(
-          "%s %d: the %d ports from there on must be between 1 and %d"
-              .formatted(option, first, nodes, MAX_PORT));
-    }
+    require(
+        first >= 1 && first + nodes - 1 <= MAX_PORT,
+        "%s %d: the %d ports from there on must be between 1 and %d"
+            .formatted(option, first, nodes, MAX_PORT));
   }
 
   private void checkApart(String option, int first, String otherOption, int other) {
-    if (Math.abs(first - other) < nodes) {
-      throw usageError(
-          "%s %d and %s %d are too close for %d nodes"
-              .formatted(option, first, otherOption, other, nodes));
-    }
+    require(
+        Math.abs(first - other) >= nodes,
+        "%s %d and %s %d are too close for %d nodes"
+            .formatted(option, first, otherOption, other, nodes));
   }
 
   private LocalNode node(int index, String seeds, Optional<Integer> baseReplicaPort) {
