@@ -8,12 +8,7 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /** The metrics of reshardings. All nodes report the same values, from their cached catalogs. */
-public final class ReshardingMeters {
-  private final Supplier<List<ReshardingStatus>> keyspaces;
-
-  private ReshardingMeters(Supplier<List<ReshardingStatus>> keyspaces) {
-    this.keyspaces = keyspaces;
-  }
+public record ReshardingMeters(Supplier<List<ReshardingStatus>> keyspaces) {
 
   public static void register(
       Supplier<List<ReshardingStatus>> keyspaces,

@@ -29,15 +29,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** {@code SORT} and {@code SORT_RO}. */
-public final class SortCommand implements DataCommand.ReadsByPattern {
+public record SortCommand(boolean mayStore) implements DataCommand.ReadsByPattern {
   /** The memory of a value that {@code GET} finds, without its bytes. */
   private static final int BYTES_PER_VALUE = 56;
-
-  private final boolean mayStore;
-
-  private SortCommand(boolean mayStore) {
-    this.mayStore = mayStore;
-  }
 
   public static List<DataCommand> rows() {
     SortCommand storing = new SortCommand(true);

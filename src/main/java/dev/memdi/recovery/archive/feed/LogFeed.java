@@ -44,8 +44,7 @@ public final class LogFeed {
    * A cursor of retired shards gets a gap from the serving ones. But the archiver may have learned
    * of a resharding before this node, and its new base must not be in vain.
    */
-  private static Router generationFor(Router router, LogCursor after) {
-    Router keyspace = router;
+  private static Router generationFor(Router keyspace, LogCursor after) {
     Router serving = keyspace.pinned();
     return after.firstShard() > serving.keyspace().first()
         ? keyspace.pinnedAt(after.firstShard()).orElse(serving)

@@ -25,18 +25,12 @@ import java.util.List;
 import java.util.Objects;
 
 /** Keeps each object as a file that only its owner can read. The first write creates the root. */
-public final class DirectoryStore implements ArchiveStore {
+public record DirectoryStore(Path root) implements ArchiveStore {
   /** The directory of the files that are being written. Names with a dot are never listed. */
   static final String DRAFTS = ".partial";
 
   /** A draft that has not grown for this time was left by a writer that was killed. */
   static final Duration ABANDONED = Duration.ofMinutes(10);
-
-  private final Path root;
-
-  public DirectoryStore(Path root) {
-    this.root = root;
-  }
 
   @Override
   public void create(String name, Bytes content) throws IOException {
