@@ -742,6 +742,60 @@ paths:
         '503': {$ref: '#/components/responses/unavailable'}
         '504': {$ref: '#/components/responses/unknown'}
 
+  /prefixes:
+    get:
+      operationId: measurePrefixes
+      tags: [keys]
+      summary: Sum the memory of keys by prefix
+      description: >
+        Measures each key that the user may read as MEMORY USAGE does, in all databases that the user
+        can select, unless `database` names one. Keys are grouped by their next part, which ends with
+        `:` or `/`. The scan is no snapshot, and ends when the client disconnects.
+      parameters:
+        - name: prefix
+          in: query
+          description: Only keys that start with these bytes, grouped by what follows
+          schema: {type: string, default: ''}
+        - name: limit
+          in: query
+          description: How many prefixes to name
+          schema: {type: integer, minimum: 1, maximum: 100, default: 20}
+        - name: type
+          in: query
+          description: Only keys of this type
+          schema: {enum: [string, hash, set, list, zset, stream, ReJSON-RL, MBbloom--]}
+        - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/database'
+        - $ref: '#/components/parameters/read'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: >
+            Lines of JSON, each with the sums so far. The last has `done: true`, or only a `problem`.
+          content:
+            application/x-ndjson:
+              schema:
+                allOf: [{$ref: '#/components/schemas/KeySum'}]
+                properties:
+                  done: {type: boolean}
+                  prefixes:
+                    type: array
+                    description: The largest first
+                    items:
+                      allOf: [{$ref: '#/components/schemas/KeySum'}]
+                      properties:
+                        prefix: {type: string, description: 'What its keys share, up to a separator'}
+                        prefixBase64: {type: string, contentEncoding: base64}
+                        databases: {type: array, items: {type: integer}}
+                  others: {$ref: '#/components/schemas/KeySum', description: The keys of smaller prefixes}
+                  ungrouped: {$ref: '#/components/schemas/KeySum', description: The keys with no further separator}
+                  problem: {type: string, description: Why the scan has failed}
+        '400': {$ref: '#/components/responses/invalid'}
+        '422': {$ref: '#/components/responses/unprocessable'}
+        '429': {$ref: '#/components/responses/busy'}
+        '503': {$ref: '#/components/responses/unavailable'}
+        '504': {$ref: '#/components/responses/unknown'}
+
   /databases:
     get:
       operationId: countDatabases
@@ -2870,6 +2924,11 @@ components:
               ttlMillis: {type: integer, format: int64}
         examined: {type: integer, description: 'With match, type or largest: the keys of this page, also those that are left out'}
         next: {$ref: '#/components/schemas/Next'}
+    KeySum:
+      type: object
+      properties:
+        keys: {type: integer, format: int64}
+        memoryBytes: {type: integer, format: int64}
     Members:
       type: object
       required: [members]

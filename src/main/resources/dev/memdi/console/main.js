@@ -5,6 +5,7 @@ import { byId, element, list, say } from './dom.js';
 import { openIndexes } from './indexes.js';
 import { ALL_LARGEST, closeKeys, linkTo, openKeys } from './keys.js';
 import { startOverview } from './overview.js';
+import { updateMemory } from './prefixes.js';
 import { may, readRights, readable, rights } from './rights.js';
 import { pauseSearch } from './search.js';
 import { openSlowLog } from './slowlog.js';
@@ -55,7 +56,7 @@ const choices = (id) => list(byId(id), (name) => ({ root: element('option', {}, 
 const [showReadable, showUsable, showSearchable] = ['keyspace', 'command-keyspace', 'index-keyspace'].map(choices);
 
 function showChoices() {
-  byId('to-keys').hidden = readable().length === 0;
+  byId('to-keys').hidden = byId('to-memory').hidden = readable().length === 0;
   byId('to-indexes').hidden = readable().length === 0;
   showReadable(readable(), String);
   showSearchable(readable(), String);
@@ -68,6 +69,9 @@ function showChoices() {
 function pageOf(hash) {
   if (hash === '#users' && may('manage')) {
     return 'users';
+  }
+  if (hash.startsWith('#memory') && readable().length > 0) {
+    return 'memory';
   }
   if (hash === '#indexes' && readable().length > 0) {
     return 'indexes';
@@ -90,10 +94,11 @@ function show() {
   const page = missing && pageOf(location.hash) === 'keys' ? 'notice' : pageOf(location.hash);
   say(byId('notice'), `There is no ${missing}.`);
   byId('notice').hidden = page !== 'notice';
-  for (const name of ['cluster', 'keys', 'indexes', 'terminal', 'slow', 'users']) {
+  for (const name of ['cluster', 'keys', 'memory', 'indexes', 'terminal', 'slow', 'users']) {
     byId(name).hidden = name !== page;
     byId(`to-${name}`).setAttribute('aria-current', name === page ? 'page' : 'false');
   }
+  updateMemory();
   if (page === 'terminal') {
     openTerminal();
   }

@@ -157,6 +157,33 @@ class ConsolePagesTest {
   }
 
   @Test
+  void memoryByPrefixIsAPictureThatDescends() {
+    store.set("mem/<i>a:1", "x".repeat(30_000));
+    store.set("mem/b:c:1", "x".repeat(5_000));
+    store.set("mem/b:d:1", "x".repeat(5_000));
+    open("#commands");
+    browser.click("#to-memory");
+    browser.text("#memory-state", text -> text.matches("\\d.* keys"));
+    browser.click("#memory-map a[title^='mem/']");
+    browser.text("#memory-state", text -> text.matches("\\d.* in 3 keys"));
+    browser.text("#memory-rows", text -> text.matches("mem/<i>a: 1 .* 0\nmem/b: 2 .*"));
+    assertThat(browser.all("#memory i")).isEmpty();
+    double[] areas =
+        browser.all("#memory-map a").stream()
+            .mapToDouble(tile -> tile.getRect().width * tile.getRect().height)
+            .toArray();
+    assertThat(areas[0] / areas[1]).isBetween(2.8, 3.1);
+
+    browser.all("#memory-rows a").getLast().sendKeys(Keys.ENTER);
+    browser.text("#memory-rows", text -> text.matches("(?s)mem/b:c: 1 .*mem/b:d: 1 .*"));
+    awaitFocus("Memory by prefix");
+    browser.click("#memory-path li:nth-child(2) a");
+    browser.text("#memory-state", text -> text.endsWith("in 3 keys"));
+    goTo("#memory/staging/");
+    browser.text("#memory-state", text -> text.contains("no keyspace"));
+  }
+
+  @Test
   void focusStaysInTheList() {
     IntStream.range(100, 153).forEach(i -> store.set("tab:" + i, "x"));
     open("#keys/default/tab%3A");

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The commands that show a cluster's health, its load and its history. */
@@ -99,8 +100,14 @@ public final class MonitoringCommands {
     /** Moves the cursor to the first line, and clears what is below. */
     private static final String CLEAR = "\u001b[H\u001b[J";
 
+    @Mixin private TopPrefixes prefixes = new TopPrefixes();
+
     @Override
     protected void run(NodeClient node) throws IOException, InterruptedException {
+      require(
+          !(prefixes.areWanted() && wantsJson()),
+          "for prefixes as JSON, use: memdi cli largest --by-prefix --json");
+      prefixes.measure(node, err());
       boolean repeats = !wantsJson() && StandardStreams.terminal().isPresent();
       node.send(Endpoint.LOAD); // a node reports its load since the previous request
       do {
@@ -115,6 +122,7 @@ public final class MonitoringCommands {
         out().println(health.summary());
         out().println();
         table(parse(answer, LoadJson.class), placement).print(out());
+        prefixes.print(out());
         out().flush();
       } while (repeats);
     }

@@ -74,11 +74,14 @@ abstract class KeyCommand extends ClusterCommand {
 
   /** Empty for database 0. */
   final String database() {
-    String chosen =
-        database.isEmpty()
-            ? environment().variables().getOrDefault(DatabaseNumber.VARIABLE, "")
-            : database;
-    return chosen.equals("0") ? "" : chosen;
+    return chosenDatabase().equals("0") ? "" : chosenDatabase();
+  }
+
+  /** Empty if the user has chosen none. */
+  final String chosenDatabase() {
+    return database.isEmpty()
+        ? environment().variables().getOrDefault(DatabaseNumber.VARIABLE, "")
+        : database;
   }
 
   /** Empty for the default keyspace. */
@@ -241,7 +244,7 @@ abstract class KeyCommand extends ClusterCommand {
   final String target(String route, Map<String, String> parameters) {
     Map<String, String> all = new TreeMap<>(parameters);
     all.put("keyspace", keyspace());
-    all.put("database", database());
+    all.putIfAbsent("database", database());
     all.values().removeIf(String::isEmpty);
     Stream<String> pairs =
         all.entrySet().stream().map(pair -> pair.getKey() + "=" + escape(pair.getValue()));

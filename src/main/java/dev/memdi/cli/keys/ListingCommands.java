@@ -1,9 +1,11 @@
 package dev.memdi.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.memdi.api.ByteSize;
 import dev.memdi.api.CollectionType;
 import dev.memdi.cli.client.NodeClient;
+import dev.memdi.cli.client.PrefixReport;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.cli.terminal.TerminalText;
 import dev.memdi.cli.terminal.TextTable;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -151,7 +154,10 @@ final class ListingCommands {
     }
   }
 
-  @Command(name = "largest", description = "Finds the keys that take the most memory.")
+  @Command(
+      name = "largest",
+      description =
+          "Finds the keys that take the most memory, in all databases unless one is chosen.")
   static final class Largest extends KeyCommand {
     @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "How the keys begin.")
     private String prefix = "";
@@ -159,7 +165,7 @@ final class ListingCommands {
     @Option(
         names = "--limit",
         paramLabel = "N",
-        description = "How many keys to list (default: ${DEFAULT-VALUE}).")
+        description = "How many keys or prefixes to list (default: ${DEFAULT-VALUE}).")
     private int limit = 20;
 
     @Option(
@@ -169,40 +175,79 @@ final class ListingCommands {
         completionCandidates = TypeNames.class)
     private String type = "";
 
+    @Option(
+        names = "--by-prefix",
+        description = "Sum the keys by their next part, which ends with : or /.")
+    private boolean byPrefix;
+
     @Override
     protected void run(NodeClient node) throws IOException {
       if (limit < 1) {
         throw usageError("--limit must be at least 1");
       }
-      String target = target("/kv", Map.of("prefix", prefix, "type", type, "largest", "" + limit));
-      Pages pages = new Pages(node, target, "", Long.MAX_VALUE);
+      explainPrefix(prefix, byPrefix ? printPrefixes(node) : printKeys(node));
+    }
+
+    private long printPrefixes(NodeClient node) throws IOException {
+      String target = query("/prefixes", "limit", chosenDatabase());
+      PrefixReport report = PrefixReport.read(node, target, err());
+      if (!printedAsJson(report.json().toString())) {
+        report.print(out());
+      }
+      return report.json().path("keys").asLong();
+    }
+
+    private long printKeys(NodeClient node) throws IOException {
       ProgressPrinter progress = new ProgressPrinter(err());
       List<JsonNode> largest = List.of();
       long examined = 0;
-      while (pages.hasNext()) {
-        JsonNode page = pages.next();
-        largest =
-            Stream.concat(largest.stream(), page.path("entries").valueStream())
-                .sorted(Comparator.comparingLong(Largest::bytes).reversed())
-                .limit(limit)
-                .toList();
-        examined += page.path("examined").asLong();
-        progress.update(ProgressPrinter.keys(examined) + " examined");
+      for (String database : databases(node)) {
+        Pages pages = new Pages(node, query("/kv", "largest", database), "", Long.MAX_VALUE);
+        while (pages.hasNext()) {
+          JsonNode page = pages.next();
+          page.path("entries")
+              .forEach(entry -> ((ObjectNode) entry).put("database", Integer.parseInt(database)));
+          largest =
+              Stream.concat(largest.stream(), page.path("entries").valueStream())
+                  .sorted(Comparator.comparingLong(Largest::bytes).reversed())
+                  .limit(limit)
+                  .toList();
+          examined += page.path("examined").asLong();
+          progress.update(ProgressPrinter.keys(examined) + " examined");
+        }
       }
-      TextTable table = new TextTable("KEY", "TYPE", "MEMORY", "TTL");
+      TextTable table = new TextTable("KEY", "TYPE", "MEMORY", "TTL", "DATABASE");
       for (JsonNode entry : largest) {
         if (!printedAsJson(entry.toString())) {
           table.add(
               TerminalText.line(KeyText.key(entry)),
               entry.path("type").asText(),
               ByteSize.text(bytes(entry)),
-              KeyText.ttl(entry));
+              KeyText.ttl(entry),
+              entry.path("database").asText());
         }
       }
       if (!wantsJson()) {
         table.print(out());
       }
-      explainPrefix(prefix, examined);
+      return examined;
+    }
+
+    private List<String> databases(NodeClient node) throws IOException {
+      if (!chosenDatabase().isEmpty()) {
+        return List.of(chosenDatabase());
+      }
+      JsonNode keys = parse(node.send("GET", target("/databases", Map.of()))).path("keys");
+      return IntStream.range(0, keys.size())
+          .filter(n -> keys.path(n).asLong() > 0)
+          .mapToObj(Integer::toString)
+          .toList();
+    }
+
+    private String query(String route, String limitName, String database) {
+      return target(
+          route,
+          Map.of("prefix", prefix, "type", type, limitName, "" + limit, "database", database));
     }
 
     private static long bytes(JsonNode entry) {

@@ -32,6 +32,7 @@ import dev.memdi.edge.http.data.CommandRoute;
 import dev.memdi.edge.http.data.ImportRoute;
 import dev.memdi.edge.http.data.KeyRoutes;
 import dev.memdi.edge.http.data.PlainTextRoutes;
+import dev.memdi.edge.http.data.PrefixRoute;
 import dev.memdi.edge.http.data.RespRoute;
 import dev.memdi.edge.http.data.ScanRoutes;
 import dev.memdi.edge.http.route.HttpBackend;
@@ -242,6 +243,7 @@ public final class HttpEdge {
     routes.addAll(KeyRoutes.routes());
     routes.addAll(CollectionRoutes.routes());
     routes.addAll(ScanRoutes.routes());
+    routes.add(PrefixRoute.route());
     routes.addAll(BatchRoutes.routes());
     routes.add(CommandRoute.route());
     routes.add(RespRoute.route());

@@ -56,6 +56,11 @@ final class KeySizes {
     return new KeySizes(context, counts, largest.orElse(0L));
   }
 
+  /** Measures the memory of all keys. */
+  static KeySizes ofMemory(RequestContext context) {
+    return new KeySizes(context, false, Long.MAX_VALUE);
+  }
+
   boolean areWanted() {
     return countsElements || selects();
   }
@@ -128,7 +133,7 @@ final class KeySizes {
   }
 
   /** -1 if the key was not measured, or is gone. */
-  private long sizeOf(KeyPage.Row row) {
+  long sizeOf(KeyPage.Row row) {
     return sizes.getOrDefault(row.entry().key(), -1L);
   }
 

@@ -45,7 +45,7 @@ public final class ScanRoutes {
   }
 
   // The heap of a row without its value, and of a page with values.
-  private static final long ROW_BYTES = 256;
+  static final long ROW_BYTES = 256;
   private static final long PAGE_BYTES = 4 << 20;
 
   /** A pattern is short, since a match may take the product of its length and the key's. */
@@ -235,8 +235,8 @@ public final class ScanRoutes {
   }
 
   /** A page that waits for a further read counts like the rows of a search. */
-  private static CompletionStage<HttpResponse> whenPaid(
-      RequestContext context, long bytes, Supplier<CompletionStage<HttpResponse>> scan) {
+  static <T> CompletionStage<T> whenPaid(
+      RequestContext context, long bytes, Supplier<CompletionStage<T>> scan) {
     if (bytes == 0) {
       return scan.get();
     }
@@ -251,7 +251,7 @@ public final class ScanRoutes {
   }
 
   /** The wanted type as a row has it: empty for a string. */
-  private static Optional<Bytes> type(RequestContext context) {
+  static Optional<Bytes> type(RequestContext context) {
     Optional<String> type = context.text("type");
     if (type.isPresent() && !TYPES.contains(type.get())) {
       throw Rejection.invalid(

@@ -32,8 +32,10 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -125,6 +127,14 @@ public record RequestContext(
       rejectIf(Optional.of(Refusal.Invalid.denied(node.caller().user().lacksCommand("select"))));
     }
     return (int) database;
+  }
+
+  /** This request as if it named that database. */
+  public RequestContext in(int database) {
+    Map<String, Bytes> query = new HashMap<>(target.query());
+    query.put("database", Bytes.utf8(Integer.toString(database)));
+    var selected = new RequestTarget(target.segments(), query);
+    return new RequestContext(request, selected, path, backend, node, body);
   }
 
   /** Whether the caller can use other databases than 0. */

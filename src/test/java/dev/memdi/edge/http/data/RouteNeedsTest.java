@@ -69,6 +69,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
           Map.entry(
               "POST /kv/{key}/fields/{field}/incr", new Example("/kv/h/fields/f/incr").withRead()),
           Map.entry("GET /kv", new Example("/kv")),
+          Map.entry("GET /prefixes", new Example("/prefixes?prefix=none")),
           Map.entry("GET /databases", new Example("/databases")),
           Map.entry(
               "POST /batch",
@@ -287,7 +288,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
     assertThat(reads).extracting(Route::template).contains("/kv", "/watch", "/command", "/resp");
     for (Route route : reads) {
       Example own = EXAMPLES.get(route.method().value() + " " + route.template());
-      Example other = new Example(own.target + "?database=1", own.body);
+      Example other = new Example(own.target.replaceFirst("\\?.*", "") + "?database=1", own.body);
       assertThat(status(route, other, user)).as(other.target).isEqualTo(403);
     }
     assertThat(router.requests).isEmpty();
@@ -297,6 +298,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
     assertThat(router.requests).as("only database 0 is counted").hasSize(1);
     assertThat(status(get, new Example("/kv?prefix=h&show=names"), user)).isEqualTo(200);
     assertThat(status(get, new Example("/kv?prefix=h&largest=1"), user)).isEqualTo(403);
+    assertThat(status(get, new Example("/prefixes?prefix=h"), user)).isEqualTo(403);
     assertThat(status(get, new Example("/kv?prefix=h&sizes=true"), user)).isEqualTo(403);
   }
 

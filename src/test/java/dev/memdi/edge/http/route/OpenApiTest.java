@@ -132,6 +132,7 @@ class OpenApiTest extends HttpEdgeFixture {
               .replace("{field}", "f")
               .replace("{n}", "0")
               .replace("{name}", "n9")
+              .replace("/prefixes", "/prefixes?prefix=none") // this router runs no commands
               .replace("{file}", "main.js");
       HttpResponse<InputStream> response =
           client.send(
