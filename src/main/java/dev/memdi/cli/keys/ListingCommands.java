@@ -237,11 +237,20 @@ final class ListingCommands {
       if (!chosenDatabase().isEmpty()) {
         return List.of(chosenDatabase());
       }
-      JsonNode keys = parse(node.send("GET", target("/databases", Map.of()))).path("keys");
-      return IntStream.range(0, keys.size())
-          .filter(n -> keys.path(n).asLong() > 0)
-          .mapToObj(Integer::toString)
-          .toList();
+      try {
+        JsonNode keys = parse(node.send("GET", target("/databases", Map.of()))).path("keys");
+        return IntStream.range(0, keys.size())
+            .filter(n -> keys.path(n).asLong() > 0)
+            .mapToObj(Integer::toString)
+            .toList();
+      } catch (NodeClient.RefusedException e) {
+        if (!e.is("denied")) {
+          throw e;
+        }
+        err()
+            .println("memdi: this user may not count keys, so only database 0 is examined; see -n");
+        return List.of("0");
+      }
     }
 
     private String query(String route, String limitName, String database) {

@@ -3,6 +3,7 @@ package dev.memdi.cli.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.api.Bytes;
@@ -17,6 +18,7 @@ import dev.memdi.testkit.MemdiTestKit;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 
@@ -163,6 +166,15 @@ class MemoryByPrefixTest {
     assertThat(as("blind", "largest --by-prefix").err()).contains("memory|usage");
   }
 
+  @Test
+  void largestServesAUserWhoMayNotCountKeys() {
+    access.withRules("uncounted", "s", "on ~* +@all -dbsize");
+
+    Ended ended = as("uncounted", "largest session:");
+    assertThat(ended.out()).contains("\nsession:");
+    assertThat(ended.err()).contains("only database 0");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"free", "disk"})
   void otherKindsOfKeyspacesAreMeasured(String name) {
@@ -180,6 +192,28 @@ class MemoryByPrefixTest {
     assertThat(as("all", "largest --by-prefix --type tree").err()).contains("is not one of");
     assertThat(as("all", "largest --by-prefix --keyspace no").err()).contains("no keyspace");
     assertThat(as("all", "largest --by-prefix session:*").err()).contains("this is a prefix");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', cut short", "'{\"problem\":\"no leader\"}', no leader"})
+  void partialSumsAreNeverPrinted(String lastLine, String reason) throws IOException {
+    HttpServer node = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    node.createContext(
+        "/prefixes",
+        exchange -> {
+          exchange.sendResponseHeaders(200, 0);
+          exchange.getResponseBody().write(Bytes.utf8("{\"done\":false}\n" + lastLine).array());
+          exchange.close();
+        });
+    node.start();
+    try {
+      Ended ended =
+          as("all", "largest --by-prefix --at http://127.0.0.1:" + node.getAddress().getPort());
+      assertThat(ended).extracting(Ended::code, Ended::out).containsExactly(1, "");
+      assertThat(ended.err()).contains(reason);
+    } finally {
+      node.stop(0);
+    }
   }
 
   @Test

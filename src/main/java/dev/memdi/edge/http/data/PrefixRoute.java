@@ -46,7 +46,7 @@ public final class PrefixRoute {
   /** How far a database is read. {@code context} selects it. */
   private record Cursor(RequestContext context, Optional<Key> after, Bytes name) {}
 
-  private record Line(byte[] json, boolean isLast, long heap) {}
+  private record Line(Bytes json, boolean isLast, long heap) {}
 
   private final RequestContext context;
   private final Bytes prefix;
@@ -93,7 +93,7 @@ public final class PrefixRoute {
         .takeWhile(line -> !line.isLast, true)
         .map(line -> {
           held.set(line.heap);
-          return ByteString.fromArrayUnsafe(line.json);
+          return ByteString.fromArrayUnsafe(line.json.array());
         })
         .watchTermination((_, ended) -> ended.whenComplete((_, _) -> held.close()));
   }
@@ -103,13 +103,16 @@ public final class PrefixRoute {
       throw new CompletionException(failure);
     }
     Map<String, String> fields = Map.of("problem", refused.problem().detail());
-    return new Line(Json.document(json -> json.writeObject(fields)), true, 0);
+    return new Line(Bytes.wrap(Json.document(json -> json.writeObject(fields))), true, 0);
   }
 
   private CompletionStage<Line> nextLine() {
     return readUntil(System.nanoTime() + LINE_NANOS)
         .thenApply(_ ->
-            new Line(Json.document(this::write), cursors.isEmpty(), GROUP_BYTES * groups.size()));
+            new Line(
+                Bytes.wrap(Json.document(this::write)),
+                cursors.isEmpty(),
+                GROUP_BYTES * groups.size()));
   }
 
   private CompletionStage<Void> readUntil(long due) {
@@ -122,8 +125,9 @@ public final class PrefixRoute {
   }
 
   private CompletionStage<Void> readPage(Cursor cursor) {
-    if (context.backend().ending().isTriggered()) {
-      throw new Rejection(ProblemType.UNAVAILABLE, "this node is stopping: ask another one");
+    if (context.backend().ending().isTriggered() || context.clientGone().isTriggered()) {
+      throw new Rejection(
+          ProblemType.UNAVAILABLE, "the node is stopping, or the client has closed the connection");
     }
     Bytes start = Database.key(cursor.context.database(), prefix).bytes();
     return cursor
