@@ -115,7 +115,7 @@ class AuditedAccessTest {
     assertThat(caller.user().isAnonymous()).isTrue();
     assertThat(lines()).isEmpty();
 
-    feed.follow(new TreeMap<>(Map.of("late", new UserFeed.Stored("1", List.of("on")))));
+    feed.follow(new TreeMap<>(Map.of("late", new UserFeed.Stored("1", List.of("on"), true))));
 
     assertThat(caller.user().name()).isEqualTo("late");
     assertThat(lines()).singleElement().asString().contains("'user':'late'", "'sign-in'", "'done'");

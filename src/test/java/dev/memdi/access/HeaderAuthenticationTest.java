@@ -85,7 +85,7 @@ class HeaderAuthenticationTest {
   void nameMayHaveColonsBeforeAGeneratedSecret() {
     String uri = "spiffe://example.org/till";
     String secret = Secrets.generate();
-    var till = new UserFeed.Stored("1", List.of("on", "#" + Secrets.storedGenerated(secret)));
+    var till = new UserFeed.Stored("1", List.of("on", "#" + Secrets.storedGenerated(secret)), true);
     feed.follow(new TreeMap<>(Map.of(uri, till)));
 
     assertThat(userOf(basic(uri, secret)).name()).isEqualTo(uri);

@@ -1,7 +1,6 @@
 package dev.memdi.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.memdi.api.ByteSize;
 import dev.memdi.api.CollectionType;
 import dev.memdi.cli.client.NodeClient;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -154,10 +152,7 @@ final class ListingCommands {
     }
   }
 
-  @Command(
-      name = "largest",
-      description =
-          "Finds the keys that take the most memory, in all databases unless one is chosen.")
+  @Command(name = "largest", description = "Finds the keys that take the most memory.")
   static final class Largest extends KeyCommand {
     @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "How the keys begin.")
     private String prefix = "";
@@ -177,7 +172,8 @@ final class ListingCommands {
 
     @Option(
         names = "--by-prefix",
-        description = "Sum the keys by their next part, which ends with : or /.")
+        description =
+            "Sum the keys by their next part, which ends with : or /. It covers all databases, unless one is chosen.")
     private boolean byPrefix;
 
     @Override
@@ -189,8 +185,9 @@ final class ListingCommands {
     }
 
     private long printPrefixes(NodeClient node) throws IOException {
-      String target = query("/prefixes", "limit", chosenDatabase());
-      PrefixReport report = PrefixReport.read(node, target, err());
+      var query =
+          Map.of("prefix", prefix, "type", type, "limit", "" + limit, "database", chosenDatabase());
+      PrefixReport report = PrefixReport.read(node, target("/prefixes", query), err());
       if (!printedAsJson(report.json().toString())) {
         report.print(out());
       }
@@ -198,65 +195,35 @@ final class ListingCommands {
     }
 
     private long printKeys(NodeClient node) throws IOException {
+      String target = target("/kv", Map.of("prefix", prefix, "type", type, "largest", "" + limit));
+      Pages pages = new Pages(node, target, "", Long.MAX_VALUE);
       ProgressPrinter progress = new ProgressPrinter(err());
       List<JsonNode> largest = List.of();
       long examined = 0;
-      for (String database : databases(node)) {
-        Pages pages = new Pages(node, query("/kv", "largest", database), "", Long.MAX_VALUE);
-        while (pages.hasNext()) {
-          JsonNode page = pages.next();
-          page.path("entries")
-              .forEach(entry -> ((ObjectNode) entry).put("database", Integer.parseInt(database)));
-          largest =
-              Stream.concat(largest.stream(), page.path("entries").valueStream())
-                  .sorted(Comparator.comparingLong(Largest::bytes).reversed())
-                  .limit(limit)
-                  .toList();
-          examined += page.path("examined").asLong();
-          progress.update(ProgressPrinter.keys(examined) + " examined");
-        }
+      while (pages.hasNext()) {
+        JsonNode page = pages.next();
+        largest =
+            Stream.concat(largest.stream(), page.path("entries").valueStream())
+                .sorted(Comparator.comparingLong(Largest::bytes).reversed())
+                .limit(limit)
+                .toList();
+        examined += page.path("examined").asLong();
+        progress.update(ProgressPrinter.keys(examined) + " examined");
       }
-      TextTable table = new TextTable("KEY", "TYPE", "MEMORY", "TTL", "DATABASE");
+      TextTable table = new TextTable("KEY", "TYPE", "MEMORY", "TTL");
       for (JsonNode entry : largest) {
         if (!printedAsJson(entry.toString())) {
           table.add(
               TerminalText.line(KeyText.key(entry)),
               entry.path("type").asText(),
               ByteSize.text(bytes(entry)),
-              KeyText.ttl(entry),
-              entry.path("database").asText());
+              KeyText.ttl(entry));
         }
       }
       if (!wantsJson()) {
         table.print(out());
       }
       return examined;
-    }
-
-    private List<String> databases(NodeClient node) throws IOException {
-      if (!chosenDatabase().isEmpty()) {
-        return List.of(chosenDatabase());
-      }
-      try {
-        JsonNode keys = parse(node.send("GET", target("/databases", Map.of()))).path("keys");
-        return IntStream.range(0, keys.size())
-            .filter(n -> keys.path(n).asLong() > 0)
-            .mapToObj(Integer::toString)
-            .toList();
-      } catch (NodeClient.RefusedException e) {
-        if (!e.is("denied")) {
-          throw e;
-        }
-        err()
-            .println("memdi: this user may not count keys, so only database 0 is examined; see -n");
-        return List.of("0");
-      }
-    }
-
-    private String query(String route, String limitName, String database) {
-      return target(
-          route,
-          Map.of("prefix", prefix, "type", type, limitName, "" + limit, "database", database));
     }
 
     private static long bytes(JsonNode entry) {

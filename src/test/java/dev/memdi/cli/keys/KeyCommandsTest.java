@@ -346,7 +346,7 @@ class KeyCommandsTest {
     assertThat(cli.apply("scan --type set --limit 1"))
         .contains("d:s", "more keys")
         .doesNotContain("d:t");
-    assertThat(cli.apply("largest --limit 1")).matches("KEY.*\nd:a +string +4.9 KiB +- +2");
+    assertThat(cli.apply("largest --limit 1")).matches("KEY.*\nd:a +string +4.9 KiB +-");
     assertThat(cli.apply("watch d:n --from-start --count 1")).isEqualTo("set d:n 1");
     assertThat(cli.apply("del --prefix d:")).isEqualTo("5");
   }

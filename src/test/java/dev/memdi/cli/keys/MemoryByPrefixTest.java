@@ -118,8 +118,7 @@ class MemoryByPrefixTest {
 
   @Test
   void smallKeysOfOnePrefixOutweighTheLargestKey() {
-    assertThat(cli("largest --limit 1")).matches("KEY.*\nbull:mail:1 hash .* 9");
-    assertThat(cli("-n 0 largest --limit 1")).matches("KEY.*\n.* string .* 0");
+    assertThat(cli("-n 9 largest --limit 1")).matches("KEY.*\nbull:mail:1 hash .*");
     assertThat(
             cli("largest --by-prefix --limit 3").replaceAll(" [\\d.]+ \\w*B [\\d.]+%", "").lines())
         .containsExactly(
@@ -164,15 +163,6 @@ class MemoryByPrefixTest {
         .containsOnly("[0]");
     assertThat(as("mail", "largest --by-prefix session:").err()).contains("permission");
     assertThat(as("blind", "largest --by-prefix").err()).contains("memory|usage");
-  }
-
-  @Test
-  void largestServesAUserWhoMayNotCountKeys() {
-    access.withRules("uncounted", "s", "on ~* +@all -dbsize");
-
-    Ended ended = as("uncounted", "largest session:");
-    assertThat(ended.out()).contains("\nsession:");
-    assertThat(ended.err()).contains("only database 0");
   }
 
   @ParameterizedTest
