@@ -29,8 +29,8 @@ record CommandRules(List<String> rules, List<RuledCommand> table) {
           cluster|forget cluster|links cluster|meet cluster|migration cluster|myshardid
           cluster|replicas cluster|replicate cluster|reset cluster|saveconfig
           cluster|set-config-epoch cluster|setslot cluster|slaves cluster|slot-stats
-          cluster|syncslots debug digest failover hotkeys hotkeys|get hotkeys|help hotkeys|reset
-          hotkeys|start hotkeys|stop increx lolwut memory|doctor memory|malloc-stats memory|purge
+          cluster|syncslots debug digest failover increx lolwut
+          memory|doctor memory|malloc-stats memory|purge
           migrate module|load module|loadex module|unload pfdebug pfselftest psync replconf
           replicaof restore-asking script|debug sentinel|config sentinel|debug
           sentinel|flushconfig sentinel|info-cache sentinel|is-master-down-by-addr

@@ -23,8 +23,8 @@ public enum CommandTarget {
   private static final Set<String> OF_SERVER =
       names(
           "acl bgrewriteaof bgsave client cluster command config dbsize flushall flushdb hscan info"
-              + " keys lastsave latency memdi memory|help memory|stats module randomkey role save scan"
-              + " sentinel slowlog spublish sscan swapdb vdel vget vset zscan"
+              + " hotkeys keys lastsave latency memdi memory|help memory|stats module randomkey role"
+              + " save scan sentinel slowlog spublish sscan swapdb vdel vget vset zscan"
               + " function|help object|help script|help xgroup|help xinfo|help");
 
   private static Set<String> names(String text) {

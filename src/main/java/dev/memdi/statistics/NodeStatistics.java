@@ -61,6 +61,7 @@ public final class NodeStatistics implements Extension {
   private final Map<Protocol, Latencies> latencies = new EnumMap<>(Protocol.class);
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
+  private final KeySampling sampling = new KeySampling();
   private final long startedAt = System.nanoTime();
   private volatile KeyCounts keys = new KeyCounts() {};
   private final Instant started = Instant.now();
@@ -195,7 +196,7 @@ public final class NodeStatistics implements Extension {
 
       @Override
       public void submit(Submission submission) {
-        router.submit(counting(protocol, submission, router.hasLeaders()));
+        router.submit(counting(protocol, submission, router));
       }
 
       @Override
@@ -205,13 +206,19 @@ public final class NodeStatistics implements Extension {
     };
   }
 
-  private Submission counting(Protocol protocol, Submission submission, boolean hasLeaders) {
+  private Submission counting(Protocol protocol, Submission submission, Router router) {
+    boolean hasLeaders = router.hasLeaders();
     RequestTally tally = new RequestTally(this, protocol);
     tally.close(); // so the request counts before its client has the answer
     return submission.onOutcome(outcome -> {
       tally.answered(submission.operation(), outcome, hasLeaders);
+      sampling.offer(router, submission.operation(), outcome, tally);
       submission.complete(outcome);
     });
+  }
+
+  public KeySampling sampling() {
+    return sampling;
   }
 
   public ErasureStatus erasure() {

@@ -2,6 +2,7 @@
 
 import { ask, scopeOf } from './api.js';
 import { byId, element, list, say } from './dom.js';
+import { startHotKeys } from './hot.js';
 import { openIndexes } from './indexes.js';
 import { ALL_LARGEST, closeKeys, linkTo, openKeys } from './keys.js';
 import { startOverview } from './overview.js';
@@ -26,6 +27,7 @@ async function start() {
   say(byId('user'), rights.user ?? '');
   byId('sign-in').hidden = rights.user !== null || may('operate');
   byId('to-cluster').hidden = !may('status');
+  byId('to-hot').hidden = !may('status');
   byId('to-slow').hidden = !may('status');
   byId('to-users').hidden = !may('manage');
   byId('new-keyspace').hidden = byId('erase').hidden = !may('operate');
@@ -49,6 +51,7 @@ async function start() {
   show();
   if (may('status')) {
     startOverview();
+    startHotKeys();
   }
 }
 
@@ -76,6 +79,9 @@ function pageOf(hash) {
   if (hash === '#indexes' && readable().length > 0) {
     return 'indexes';
   }
+  if (hash === '#hot' && may('status')) {
+    return 'hot';
+  }
   if (hash === '#slow' && may('status')) {
     return 'slow';
   }
@@ -94,7 +100,7 @@ function show() {
   const page = missing && pageOf(location.hash) === 'keys' ? 'notice' : pageOf(location.hash);
   say(byId('notice'), `There is no ${missing}.`);
   byId('notice').hidden = page !== 'notice';
-  for (const name of ['cluster', 'keys', 'memory', 'indexes', 'terminal', 'slow', 'users']) {
+  for (const name of ['cluster', 'keys', 'memory', 'indexes', 'terminal', 'hot', 'slow', 'users']) {
     byId(name).hidden = name !== page;
     byId(`to-${name}`).setAttribute('aria-current', name === page ? 'page' : 'false');
   }

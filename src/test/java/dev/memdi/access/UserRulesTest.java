@@ -216,7 +216,14 @@ class UserRulesTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"-cluster|reset", "+arcount", "+vadd", "-@array", "+hotkeys|get", "+sentinel|set"})
+      strings = {
+        "-cluster|reset",
+        "+arcount",
+        "+vadd",
+        "-@array",
+        "+script|debug",
+        "+sentinel|set"
+      })
   void ruleMayNameWhatOnlyRedisHas(String rule) {
     var table = StandardCommands.table().ruled();
     assertThat(UserRules.isCommand(rule.substring(1), table)).isTrue();

@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.KeyValues;
 import dev.memdi.Lists;
+import dev.memdi.Ports;
 import dev.memdi.Texts;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.edge.resp.RawRespClient;
+import dev.memdi.statistics.KeySampling;
+import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import java.util.List;
@@ -66,10 +70,12 @@ class ConsoleKeysTest {
   private static Browser browser;
   private static ConsoleCluster cluster;
   private static Texts store;
+  private static int respPort; // of node-1
 
   @BeforeAll
   static void start() throws Exception {
     browser = Browser.start();
+    respPort = Ports.free();
     cluster =
         new ConsoleCluster(
             SharedClusters.STEADY
@@ -80,7 +86,8 @@ class ConsoleKeysTest {
                   { name = lists, mode = leaderless, merge = siblings }
                   { name = strict, mode = leaderless, merge = siblings, blind = refuse }
                 ]
-                """);
+                """,
+            node -> node == 1 ? "memdi.node.resp.port = " + respPort : "");
     store = cluster.node(0).keyValues().texts();
   }
 
@@ -317,6 +324,25 @@ class ConsoleKeysTest {
     browser.click("#to-slow");
     browser.text("#slow-title", "Slow log of node-0"::equals);
     browser.text("#slow-rows", text -> text.contains("echo <i>slow"));
+  }
+
+  @Test
+  void hotKeysAndHeavyClientsAreShownWhileThePageIsOpen() {
+    browser.openTab(cluster.console(0, "#commands"));
+    browser.click("#to-hot");
+    try (RawRespClient worker = new RawRespClient(respPort)) {
+      assertThat(worker.call("CLIENT", "SETNAME", "worker")).isEqualTo("+OK");
+      browser.text(
+          "#hot",
+          text -> {
+            var _ = worker.call("GET", "<i>hot");
+            return text.contains("<i>hot default 0") && text.contains("worker 127.0.0.1");
+          });
+    }
+
+    browser.click("#to-terminal");
+    KeySampling sampling = NodeStatistics.of(cluster.node(1).system()).sampling();
+    Await.that("the sampling ends", () -> !sampling.isOn());
   }
 
   @Test

@@ -42,6 +42,9 @@ public enum Feature {
   OMITTED_WRITES(12),
   /** A coordinator runs a {@code PUBLISH} that stands between the scripts of a pipeline. */
   RELAYED_MESSAGES(12),
+  /** Nodes answer each other's questions on their hot keys and heavy clients. */
+  HOT_KEYS(12),
+
   /** A standby refuses the writes of clients, and takes patches of collections. */
   STANDBY(12),
   /** A shard tells an edge which steps of its requests were slow. */

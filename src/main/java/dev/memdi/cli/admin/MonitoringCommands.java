@@ -87,7 +87,7 @@ public final class MonitoringCommands {
   @Command(
       name = "top",
       description = {
-        "Shows every two seconds what each node does, until Ctrl+C. If the output is no terminal, shows"
+        "Shows every two seconds what each node does, the hot keys and the heavy clients, until Ctrl+C. If the output is no terminal, shows"
             + " it once.",
         "",
         "MEDIAN and P99 are the latencies of requests for which the node had to ask a shard's leader."
@@ -110,6 +110,7 @@ public final class MonitoringCommands {
       prefixes.measure(node, err());
       boolean repeats = !wantsJson() && StandardStreams.terminal().isPresent();
       node.send(Endpoint.LOAD); // a node reports its load since the previous request
+      var _ = wantsJson() ? "" : HotSpots.read(node); // starts the sampling
       do {
         Thread.sleep(PAUSE);
         String answer = Retry.poll(node, Endpoint.LOAD);
@@ -118,10 +119,12 @@ public final class MonitoringCommands {
         }
         HealthJson health = parse(Retry.poll(node, Endpoint.HEALTH), HealthJson.class);
         PlacementJson placement = parse(Retry.poll(node, Endpoint.PLACEMENT), PlacementJson.class);
+        String hotSpots = HotSpots.read(node);
         unguardedOut().print(repeats ? CLEAR : "");
         out().println(health.summary());
         out().println();
         table(parse(answer, LoadJson.class), placement).print(out());
+        out().print(hotSpots);
         prefixes.print(out());
         out().flush();
       } while (repeats);

@@ -1,10 +1,14 @@
 package dev.memdi.cli.keys;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.memdi.api.ReplyValue.Failure;
 import dev.memdi.cli.client.NodeClient;
+import dev.memdi.cli.client.RedisReplies;
 import dev.memdi.cli.terminal.TerminalText;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -113,7 +117,7 @@ final class CallCommand extends KeyWriteCommand {
     if (!queued.isEmpty()) {
       checkMulti(node, target);
     }
-    try (RedisReplies replies = RedisReplies.of(node, target, all)) {
+    try (RedisReplies replies = send(node, target, all)) {
       var _ = replies.next();
       for (RedisArguments each : queued) {
         JsonNode reply = replies.next();
@@ -144,7 +148,7 @@ final class CallCommand extends KeyWriteCommand {
 
   /** The commands are sent at once. After a refused {@code MULTI} they would run one by one. */
   private void checkMulti(NodeClient node, String target) throws IOException {
-    try (RedisReplies replies = RedisReplies.of(node, target, List.of(queued.getFirst()))) {
+    try (RedisReplies replies = send(node, target, List.of(queued.getFirst()))) {
       var _ = replies.next();
       JsonNode reply = replies.next();
       if (reply.has("error")) {
@@ -152,6 +156,37 @@ final class CallCommand extends KeyWriteCommand {
             200, false, "multi: " + reply.path("error").asText() + "; nothing was run");
       }
     }
+  }
+
+  /** Sends the commands. The first reply is that of {@code HELLO}. */
+  private static RedisReplies send(NodeClient node, String target, List<RedisArguments> commands)
+      throws IOException {
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    // In version 3, the results of a query are seven levels deep.
+    boolean isQuery = commands.getLast().name().matches("ft\\.(search|aggregate)");
+    body.writeBytes((isQuery ? "HELLO 2\r\n" : "HELLO 3\r\n").getBytes(UTF_8));
+    for (RedisArguments command : commands) {
+      body.writeBytes(("*" + command.words().size() + "\r\n").getBytes(UTF_8));
+      command
+          .bytes()
+          .forEach(word -> {
+            body.writeBytes(("$" + word.length() + "\r\n").getBytes(UTF_8));
+            body.writeBytes(word.array());
+            body.writeBytes("\r\n".getBytes(UTF_8));
+          });
+    }
+    if (!commands.getLast().isEndless()) {
+      body.writeBytes("QUIT\r\n".getBytes(UTF_8));
+    }
+    JsonNodeFactory json = JsonNodeFactory.instance;
+    return new RedisReplies(
+        node,
+        target,
+        body.toByteArray(),
+        text ->
+            TerminalText.isText(text)
+                ? json.textNode(text)
+                : KeyText.put(json.objectNode(), "value", text));
   }
 
   private void printReply(JsonNode reply) {

@@ -30,7 +30,9 @@ public record PeerNote(Topic topic, int kind, long number, Bytes name, Bytes bod
     AGGREGATE_CURSORS,
     ACCOUNTS,
     HEALTH,
-    ERASURE
+    ERASURE,
+    HOT_KEYS,
+    TOP
   }
 
   /** The publishers of larger messages pause while a queue is full. */

@@ -22,6 +22,7 @@ import dev.memdi.edge.resp.cluster.Outages;
 import dev.memdi.edge.resp.cluster.Redirection;
 import dev.memdi.edge.resp.cluster.Sentinels;
 import dev.memdi.edge.resp.cluster.Topology;
+import dev.memdi.edge.resp.command.hot.HotKeysCommands;
 import dev.memdi.edge.resp.command.server.ClusterClients;
 import dev.memdi.edge.resp.command.server.InfoSections;
 import dev.memdi.edge.resp.dispatch.CommandStatistics;
@@ -167,6 +168,7 @@ public final class RespAssembly {
     backend.subscriptions().join(channels);
     backend.clients().publishPause().askThrough(node.routers());
     ClusterClients.serve(backend);
+    HotKeysCommands.serve(backend);
     Duration second = Duration.ofSeconds(1);
     var _ =
         system

@@ -4,6 +4,7 @@ import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.command.data.DataCommandRows;
 import dev.memdi.edge.resp.command.data.ScriptCommandRows;
 import dev.memdi.edge.resp.command.data.VersionCommands;
+import dev.memdi.edge.resp.command.hot.HotKeysCommands;
 import dev.memdi.edge.resp.command.memdi.MemdiCommands;
 import dev.memdi.edge.resp.command.search.SearchCommands;
 import dev.memdi.edge.resp.command.server.AclCommands;
@@ -48,6 +49,7 @@ public final class StandardCommands {
     add(ConfigCommands.rows(), "server");
     add(SaveCommand.rows(), "server");
     add(LatencyCommands.rows(), "server");
+    add(HotKeysCommands.rows(), "server");
     add(WaitCommands.rows(), "generic", Category.CONNECTION);
     add(CommandCommands.rows(), "server", Category.CONNECTION);
     add(AclCommands.rows(), "server");

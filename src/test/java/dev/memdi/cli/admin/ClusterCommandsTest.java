@@ -8,6 +8,8 @@ import dev.memdi.Ports;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.api.ClusterPlacement;
 import dev.memdi.api.ClusterSetting;
+import dev.memdi.edge.resp.RawRespClient;
+import dev.memdi.edge.resp.RespNode;
 import dev.memdi.memory.ChildAccount;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Use;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -133,6 +136,24 @@ class ClusterCommandsTest {
         .containsPattern("node-3 +\\d+ .* of .* of .* \\d\n");
     assertThat(run(Ended.with(ALICE, new MonitoringCommands.Top()), first, "--json").out())
         .startsWith("{\"nodes\":[");
+  }
+
+  @Test
+  void topShowsHotKeysAndHeavyClientsOfOtherNodes() throws Exception {
+    try (RespNode nodes = RespNode.start(2, "");
+        RawRespClient worker = nodes.raw(1)) {
+      String url = HttpOf.url(nodes.cluster().node(0));
+      assertThat(worker.call("CLIENT", "SETNAME", "worker")).isEqualTo("+OK");
+      var top = CompletableFuture.supplyAsync(() -> run(new MonitoringCommands.Top(), url));
+      while (!top.isDone()) {
+        assertThat(worker.call("SET", "hot\u001b[J", "1")).isEqualTo("+OK");
+      }
+
+      assertThat(top.join().out())
+          .containsPattern("HOT KEY +KEYSPACE +DATABASE +REQUESTS/S\nhot.+ +default +0 +\\d+\n")
+          .containsPattern("\n\\d+ +node-1 +127.0.0.1:\\d+ +worker +default +\\d+ +.*B +.*B\n")
+          .doesNotContain("\u001b");
+    }
   }
 
   @Test

@@ -46,6 +46,7 @@ public final class BatchRecord {
   private final RespBackend backend;
   private final Client client;
   private final RequestTally tally;
+  private final @Nullable SampledBatch sampled;
   private WireRequest[] requests;
   private @Nullable PlainSets sets; // in place of the requests
   private int count;
@@ -65,6 +66,7 @@ public final class BatchRecord {
     this.client = client;
     this.tally = new RequestTally(backend.statistics().node(), NodeStatistics.Protocol.REDIS);
     this.requests = new WireRequest[expected];
+    this.sampled = SampledBatch.of(backend, client);
   }
 
   /** Adds a request; {@code command} is null if it is unknown. */
@@ -167,6 +169,9 @@ public final class BatchRecord {
   @SuppressWarnings("ReferenceEquality") // a constant
   public void replied(Reply reply, int bytes) {
     int at = replied++;
+    if (sampled != null) {
+      sampled.replied(at, bytes);
+    }
     if (bytes > longestBytes) {
       longestBytes = bytes;
       longestReply = at;
@@ -197,8 +202,12 @@ public final class BatchRecord {
     untilWait = untilWait < 0 ? tally.elapsedNanos() : untilWait;
   }
 
-  /** Shows the commands to the monitors, once. */
+  /** Shows the commands to the samples of keys and to the monitors, once. */
   public void monitor(IntUnaryOperator databaseAt) {
+    if (sampled != null && !monitored && !isOfJavaClient()) {
+      long nanos = untilWait < 0 ? tally.elapsedNanos() : untilWait;
+      sampled.offer(count, nanos, this::command, this::request, databaseAt);
+    }
     if (!monitored && !backend.monitors().isEmpty() && !isOfJavaClient()) {
       List<Monitors.Line> lines = new ArrayList<>();
       for (int i = 0; i < count; i++) {

@@ -134,6 +134,11 @@ class CommandNeedsTest {
       FUNCTION RESTORE x
       FUNCTION STATS
       HELLO 3 AUTH admin secret
+      HOTKEYS GET
+      HOTKEYS HELP
+      HOTKEYS RESET
+      HOTKEYS START METRICS 1 NET DURATION 1
+      HOTKEYS STOP
       HSCAN h 0
       INFO
       KEYS *
@@ -146,6 +151,7 @@ class CommandNeedsTest {
       MEMDI DO x
       MEMDI HELLO 4
       MEMDI HELP
+      MEMDI TOP
       MEMORY STATS
       MONITOR
       MULTI

@@ -4,6 +4,7 @@ import static dev.memdi.edge.resp.command.CommandRow.help;
 import static dev.memdi.edge.resp.command.CommandRow.parent;
 import static dev.memdi.edge.resp.command.CommandRow.server;
 
+import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Outcome;
@@ -26,7 +27,9 @@ import dev.memdi.edge.resp.client.PushedAnswers;
 import dev.memdi.edge.resp.cluster.RedisNode;
 import dev.memdi.edge.resp.cluster.SlotMap;
 import dev.memdi.edge.resp.command.CommandRow;
+import dev.memdi.edge.resp.command.hot.RecentLoad;
 import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.routing.guard.GuardedRouter;
@@ -37,7 +40,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** {@code MEMDI}: the command of memdi's Java client. See {@code dev.memdi.client.protocol}. */
+/**
+ * {@code MEMDI}: the command of memdi's Java client and tools. See {@code
+ * dev.memdi.client.protocol}.
+ */
 public final class MemdiCommands {
 
   private static final Reply NONE = _ -> {};
@@ -52,6 +58,10 @@ public final class MemdiCommands {
         parent("memdi"),
         server("memdi|hello", -3, MemdiCommands::hello).noScript().noMulti(),
         server("memdi|do", -3, MemdiCommands::execute).noScript().noMulti(),
+        server("memdi|top", 2, RecentLoad::plan)
+            .admin(Need.STATUS)
+            .flags(Command.Flag.SKIP_SLOWLOG)
+            .alone(),
         help("memdi"));
   }
 

@@ -142,6 +142,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
           answers().requests().release(guarded);
           answers().countRequest(-(OVERHEAD + messageBytes));
           tally.answered(operation, outcome, router.hasLeaders());
+          backend.statistics().node().sampling().offer(router, operation, outcome, tally);
           NodeAnswer answer =
               new ClientAnswer(message.sequence(), isMoved(message, router), readable(outcome));
           long size = mayBeLarge ? SizeEstimate.of(outcome) : 0;

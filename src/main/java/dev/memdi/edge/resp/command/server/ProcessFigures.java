@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The figures of this process and its machine for {@code INFO}, from {@code /proc} on Linux. */
-final class ProcessFigures {
+public final class ProcessFigures {
+  public record Cpu(long userMillis, long systemMillis) {}
+
   private ProcessFigures() {}
 
   /**
@@ -29,20 +31,20 @@ final class ProcessFigures {
   /**
    * Only Linux tells the two times apart, in hundredths of a second. Elsewhere all is user time.
    */
-  static void cpu(Map<String, Object> lines) {
-    double system = 0;
-    double user;
+  public static Cpu cpu() {
     Optional<String> stat = read("/proc/self/stat");
-    if (stat.isPresent()) {
-      String[] fields = stat.get().substring(stat.get().lastIndexOf(')') + 2).split(" ", -1);
-      user = Long.parseLong(fields[11]) / 100.0;
-      system = Long.parseLong(fields[12]) / 100.0;
-    } else {
-      user =
-          ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO).toMillis() / 1e3;
+    if (stat.isEmpty()) {
+      return new Cpu(
+          ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO).toMillis(), 0);
     }
-    lines.put("used_cpu_sys", InfoSections.format("%.6f", system));
-    lines.put("used_cpu_user", InfoSections.format("%.6f", user));
+    String[] fields = stat.get().substring(stat.get().lastIndexOf(')') + 2).split(" ", -1);
+    return new Cpu(10 * Long.parseLong(fields[11]), 10 * Long.parseLong(fields[12]));
+  }
+
+  static void cpu(Map<String, Object> lines) {
+    Cpu used = cpu();
+    lines.put("used_cpu_sys", InfoSections.format("%.6f", used.systemMillis / 1e3));
+    lines.put("used_cpu_user", InfoSections.format("%.6f", used.userMillis / 1e3));
   }
 
   /** Outside Linux, this is only the size of the heap. */

@@ -1,11 +1,10 @@
-package dev.memdi.cli.keys;
+package dev.memdi.cli.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.TerminalText;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -14,46 +13,28 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
-import java.util.List;
+import java.util.function.Function;
 
 /** The replies of one connection through {@code POST /resp}, in the JSON of {@code /command}. */
-final class RedisReplies implements Closeable {
+public final class RedisReplies implements Closeable {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
   /** The node sends a heartbeat four times as often. */
   private static final Duration SILENCE = Duration.ofMinutes(1);
 
   private final InputStream in;
+  private final Function<String, JsonNode> strings;
 
-  private RedisReplies(InputStream in) {
-    this.in = new BufferedInputStream(in);
-  }
-
-  /** Sends the commands. The first reply is that of {@code HELLO}. */
-  static RedisReplies of(NodeClient node, String target, List<RedisArguments> commands)
+  /** Sends the requests. {@code strings} gets each string as of {@link TerminalText#decode}. */
+  public RedisReplies(
+      NodeClient node, String target, byte[] requests, Function<String, JsonNode> strings)
       throws IOException {
-    ByteArrayOutputStream body = new ByteArrayOutputStream();
-    // In version 3, the results of a query are seven levels deep.
-    boolean isQuery = commands.getLast().name().matches("ft\\.(search|aggregate)");
-    body.writeBytes((isQuery ? "HELLO 2\r\n" : "HELLO 3\r\n").getBytes(UTF_8));
-    for (RedisArguments command : commands) {
-      body.writeBytes(("*" + command.words().size() + "\r\n").getBytes(UTF_8));
-      command
-          .bytes()
-          .forEach(word -> {
-            body.writeBytes(("$" + word.length() + "\r\n").getBytes(UTF_8));
-            body.writeBytes(word.array());
-            body.writeBytes("\r\n".getBytes(UTF_8));
-          });
-    }
-    if (!commands.getLast().isEndless()) {
-      body.writeBytes("QUIT\r\n".getBytes(UTF_8));
-    }
-    return new RedisReplies(node.stream(target, body.toByteArray(), SILENCE));
+    this.in = new BufferedInputStream(node.stream(target, requests, SILENCE));
+    this.strings = strings;
   }
 
   /** Waits for the next reply. */
-  JsonNode next() throws IOException {
+  public JsonNode next() throws IOException {
     String line = line();
     String rest = line.substring(1);
     try {
@@ -93,10 +74,7 @@ final class RedisReplies implements Closeable {
     if (in.readNBytes(2).length < 2) {
       throw ended();
     }
-    String text = TerminalText.decode(bytes).substring(skipped);
-    return TerminalText.isText(text)
-        ? JSON.textNode(text)
-        : KeyText.put(JSON.objectNode(), "value", text);
+    return strings.apply(TerminalText.decode(bytes).substring(skipped));
   }
 
   /** Skips empty lines, which are heartbeats. */
