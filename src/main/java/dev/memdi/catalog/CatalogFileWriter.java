@@ -12,14 +12,14 @@ import dev.memdi.catalog.entry.CatalogFile;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.SettingEntries;
 import dev.memdi.catalog.entry.UserEntries;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.routing.Router;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * <p>Revisions are comparable only within one incarnation of the catalog's shard. So each
  * incarnation gets an ID in the entry {@code cluster}, and a catalog without an ID is not written.
  */
-public final class CatalogFileWriter {
+public final class CatalogFileWriter extends TimedActor<CatalogFileWriter.Command> {
   public sealed interface Command {}
 
   public record CatalogChanged(ClusterCatalog catalog) implements Command {}
@@ -51,8 +51,6 @@ public final class CatalogFileWriter {
 
   private static final Logger LOG = LoggerFactory.getLogger(CatalogFileWriter.class);
 
-  private final ActorRef<Command> actor;
-  private final TimerScheduler<Command> timers;
   private final CatalogFile file;
   private final Router router;
   private final NodeId self;
@@ -61,13 +59,12 @@ public final class CatalogFileWriter {
   private boolean hasFailed;
 
   private CatalogFileWriter(
-      ActorRef<Command> actor,
+      ActorContext<Command> context,
       TimerScheduler<Command> timers,
       CatalogFile file,
       Router router,
       NodeId self) {
-    this.actor = actor;
-    this.timers = timers;
+    super(context, timers);
     this.file = file;
     this.router = router;
     this.self = self;
@@ -77,10 +74,8 @@ public final class CatalogFileWriter {
    * @param router of the catalog's keyspace
    */
   public static Behavior<Command> create(CatalogFile file, Router router, NodeId self) {
-    return Behaviors.withTimers(timers ->
-        Behaviors.setup(context ->
-            Behaviors.receiveMessage(
-                new CatalogFileWriter(context.getSelf(), timers, file, router, self)::on)));
+    return TimedActor.setup(
+        (context, timers) -> new CatalogFileWriter(context, timers, file, router, self));
   }
 
   /** Reads the cached catalog. A damaged file is ignored, because the cluster has the catalog. */
@@ -94,7 +89,8 @@ public final class CatalogFileWriter {
     }
   }
 
-  private Behavior<Command> on(Command command) {
+  @Override
+  protected Behavior<Command> on(Command command) {
     switch (command) {
       case CatalogChanged(ClusterCatalog catalog) -> {
         boolean isUrgent = URGENT.stream().anyMatch(prefix -> differs(catalog, prefix));
@@ -118,7 +114,7 @@ public final class CatalogFileWriter {
         }
       }
     }
-    return Behaviors.same();
+    return this;
   }
 
   private boolean differs(ClusterCatalog catalog, String prefix) {
@@ -126,9 +122,7 @@ public final class CatalogFileWriter {
   }
 
   private void soon() {
-    if (!timers.isTimerActive(Due.class)) {
-      timers.startSingleTimer(Due.class, new Due(), PAUSE);
-    }
+    scheduleOnce(new Due(), PAUSE);
   }
 
   /** Several nodes may try. The first one wins. */
@@ -141,7 +135,7 @@ public final class CatalogFileWriter {
         ClusterCatalog.request(
             new Operation.Set(
                 ClusterCatalog.CLUSTER, entry.toBytes(), Expiry.NEVER, Condition.ABSENT)),
-        outcome -> actor.tell(new Named(outcome)));
+        outcome -> tellSelf(new Named(outcome)));
   }
 
   private void write() {

@@ -8,23 +8,22 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Keeps this node's cached catalog current. It starts from a full scan or from the node's file, and
  * then polls for changes. If the history no longer has them, it scans again.
  */
-public final class CatalogFollower {
+public final class CatalogFollower extends TimedActor<CatalogFollower.Command> {
   sealed interface Command {}
 
   private record Arrived(Changes changes) implements Command {}
@@ -40,8 +39,6 @@ public final class CatalogFollower {
 
   private static final int PAGE = 1_000;
 
-  private final TimerScheduler<Command> timers;
-  private final ActorRef<Command> self;
   private final Router router;
   private final Consumer<ClusterCatalog> readers;
   private Optional<ClusterCatalog> fromFile; // until it is known whether it is of this incarnation
@@ -55,8 +52,7 @@ public final class CatalogFollower {
       Router router,
       Optional<ClusterCatalog> fromFile,
       Consumer<ClusterCatalog> readers) {
-    this.timers = timers;
-    this.self = context.getSelf();
+    super(context, timers);
     this.router = router;
     this.fromFile = fromFile;
     this.readers = readers;
@@ -70,13 +66,12 @@ public final class CatalogFollower {
    */
   public static Behavior<?> create(
       Router router, Optional<ClusterCatalog> fromFile, Consumer<ClusterCatalog> readers) {
-    return Behaviors.<Command>withTimers(timers ->
-        Behaviors.setup(context ->
-            Behaviors.receiveMessage(
-                new CatalogFollower(context, timers, router, fromFile, readers)::on)));
+    return TimedActor.<Command>setup(
+        (context, timers) -> new CatalogFollower(context, timers, router, fromFile, readers));
   }
 
-  private Behavior<Command> on(Command command) {
+  @Override
+  protected Behavior<Command> on(Command command) {
     switch (command) {
       case Arrived(Changes changes) -> arrived(changes);
       case PageRead(Outcome.Done(Result.Page page, var _)) -> pageRead(page);
@@ -85,7 +80,7 @@ public final class CatalogFollower {
       case ClusterRead failed -> timers.startSingleTimer(TryAgain.class, new TryAgain(), PAUSE);
       case TryAgain again -> ask();
     }
-    return Behaviors.same();
+    return this;
   }
 
   /**
@@ -96,12 +91,12 @@ public final class CatalogFollower {
     if (!hasAnswered) {
       submit(new Operation.Get(ClusterCatalog.CLUSTER), ClusterRead::new);
     } else {
-      router.changes(0, Bytes.EMPTY, catalog.epoch(), changes -> self.tell(new Arrived(changes)));
+      router.changes(0, Bytes.EMPTY, catalog.epoch(), changes -> tellSelf(new Arrived(changes)));
     }
   }
 
   private void submit(Operation read, Function<Outcome, Command> answer) {
-    router.submit(ClusterCatalog.request(read), outcome -> self.tell(answer.apply(outcome)));
+    router.submit(ClusterCatalog.request(read), outcome -> tellSelf(answer.apply(outcome)));
   }
 
   /** Resumes from the node's file, if that is of this incarnation of the shard. */

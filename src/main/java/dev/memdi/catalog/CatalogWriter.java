@@ -15,6 +15,7 @@ import dev.memdi.catalog.entry.Departures;
 import dev.memdi.catalog.entry.Departures.Departure;
 import dev.memdi.catalog.entry.KeyspaceShards;
 import dev.memdi.catalog.entry.NodeEntries;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -26,10 +27,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
@@ -37,7 +35,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * rebuilt catalog lacks and, if this node leads the catalog's shard, which nodes there are. One
  * write after the other, each retried until it is done.
  */
-public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command> {
+public final class CatalogWriter extends TimedActor<CatalogWriter.Command> {
   public sealed interface Command {}
 
   /** An operator did this; {@code user} is empty if the cluster has no users. */
@@ -84,7 +82,6 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
   /** The maximum number of operations that wait while the catalog can't be written. */
   static final int MAX_WAITING = 1_000;
 
-  private final TimerScheduler<Command> timers;
   private final Router router;
   private final String node;
   private final Clock clock;
@@ -107,8 +104,7 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
       Router router,
       String node,
       Clock clock) {
-    super(context);
-    this.timers = timers;
+    super(context, timers);
     this.router = router;
     this.node = node;
     this.clock = clock;
@@ -119,16 +115,12 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
    * @param node the name of this node
    */
   public static Behavior<Command> create(Router router, String node, Clock clock) {
-    return Behaviors.withTimers(timers ->
-        Behaviors.setup(context -> new CatalogWriter(context, timers, router, node, clock)));
+    return TimedActor.setup(
+        (context, timers) -> new CatalogWriter(context, timers, router, node, clock));
   }
 
   @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).build();
-  }
-
-  private Behavior<Command> on(Command command) {
+  protected Behavior<Command> on(Command command) {
     switch (command) {
       case RecordOperation record -> add(record);
       case CatalogChanged changed -> {
@@ -160,7 +152,7 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
 
   private void add(RecordOperation record) {
     if (waiting.size() == MAX_WAITING) {
-      getContext()
+      context
           .getLog()
           .warn(
               "the catalog can't be written, so it will lack this operation: {} {} {}",
@@ -217,8 +209,7 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
 
   private void write(Operation.Write write) {
     isWriting = true;
-    var self = getContext().getSelf();
-    router.submit(ClusterCatalog.request(write), outcome -> self.tell(new Answered(outcome)));
+    router.submit(ClusterCatalog.request(write), outcome -> tellSelf(new Answered(outcome)));
   }
 
   private void answered(Outcome outcome) {

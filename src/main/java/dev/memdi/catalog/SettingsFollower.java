@@ -10,6 +10,7 @@ import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.catalog.entry.SettingEntries;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.routing.Router;
 import java.time.Duration;
@@ -19,17 +20,14 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * Applies the cluster's settings on this node. Where the node has a value of its own, it writes
  * that to the catalog, so that operators see it.
  */
-public final class SettingsFollower extends AbstractBehavior<SettingsFollower.Command> {
+public final class SettingsFollower extends TimedActor<SettingsFollower.Command> {
   public sealed interface Command {}
 
   public record CatalogChanged(ClusterCatalog catalog) implements Command {}
@@ -44,7 +42,6 @@ public final class SettingsFollower extends AbstractBehavior<SettingsFollower.Co
   /** Between two writes, so that this node hears of the first before it decides on the second. */
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  private final TimerScheduler<Command> timers;
   private final LiveSettings settings;
   private final Consumer<LiveSettings> readers;
   private final Router router;
@@ -60,15 +57,13 @@ public final class SettingsFollower extends AbstractBehavior<SettingsFollower.Co
       Consumer<LiveSettings> readers,
       Router router,
       NodeId node) {
-    super(context);
-    this.timers = timers;
+    super(context, timers);
     this.settings = settings;
     this.readers = readers;
     this.router = router;
     this.node = node;
     this.own = SettingEntries.keyOfNode(node.name());
-    var self = context.getSelf();
-    settings.users().listen(() -> self.tell(new TryAgain()));
+    settings.users().listen(() -> tellSelf(new TryAgain()));
   }
 
   /**
@@ -77,17 +72,12 @@ public final class SettingsFollower extends AbstractBehavior<SettingsFollower.Co
    */
   public static Behavior<Command> create(
       LiveSettings settings, Consumer<LiveSettings> readers, Router router, NodeId node) {
-    return Behaviors.withTimers(timers ->
-        Behaviors.setup(
-            context -> new SettingsFollower(context, timers, settings, readers, router, node)));
+    return TimedActor.setup((context, timers) ->
+        new SettingsFollower(context, timers, settings, readers, router, node));
   }
 
   @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).build();
-  }
-
-  private Behavior<Command> on(Command command) {
+  protected Behavior<Command> on(Command command) {
     switch (command) {
       case CatalogChanged(ClusterCatalog changed) -> {
         catalog = changed;
@@ -102,7 +92,7 @@ public final class SettingsFollower extends AbstractBehavior<SettingsFollower.Co
                 .toList();
         for (String problem :
             settings.follow(SettingEntries.values(catalog), created, catalog.quotas())) {
-          getContext().getLog().warn("this node can't use a setting of the cluster: {}", problem);
+          context.getLog().warn("this node can't use a setting of the cluster: {}", problem);
         }
         if (catalog.has(node)) {
           settings.caughtUp();
@@ -129,13 +119,12 @@ public final class SettingsFollower extends AbstractBehavior<SettingsFollower.Co
     differing.putAll(SettingEntries.fieldsOf(settings.users().fileDigests()));
     if (catalog.isKnown() && !catalog.entry(own).fields().equals(differing)) {
       isWriting = true;
-      var self = getContext().getSelf();
       router.submit(
           ClusterCatalog.request(
               differing.isEmpty()
                   ? Operation.Delete.of(own)
                   : Operation.Set.of(own, new CatalogEntry(differing).toBytes())),
-          outcome -> self.tell(new Answered(outcome)));
+          outcome -> tellSelf(new Answered(outcome)));
     }
   }
 }

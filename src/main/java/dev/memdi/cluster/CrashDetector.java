@@ -2,6 +2,7 @@ package dev.memdi.cluster;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.cluster.transport.ProbeConnection;
 import dev.memdi.config.Address;
 import java.time.Duration;
@@ -12,11 +13,8 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
@@ -34,7 +32,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * <p>A refused connection alone does not prove that a process has ended: a firewall that rejects
  * connections looks the same. So a node counts as dead only if its last connection ended as well.
  */
-public final class CrashDetector extends AbstractBehavior<CrashDetector.Command> {
+public final class CrashDetector extends TimedActor<CrashDetector.Command> {
   public sealed interface Command {}
 
   public record ViewChanged(ClusterView view) implements Command {}
@@ -53,7 +51,6 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
    */
   private static final int REFUSALS_OF_A_DEAD_NODE = 3;
 
-  private final TimerScheduler<Command> timers;
   private final NodeId self;
   private final RandomGenerator random;
   private final Consumer<NodeId> opened;
@@ -105,9 +102,8 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
       Consumer<NodeId> opened,
       Consumer<NodeId> lost,
       Consumer<NodeId> dead) {
-    super(context);
+    super(context, timers);
     context.setLoggerName(CrashDetector.class); // a timer would set a wrong name
-    this.timers = timers;
     this.self = self;
     this.random = random;
     this.opened = opened;
@@ -129,17 +125,12 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
       Consumer<NodeId> opened,
       Consumer<NodeId> lost,
       Consumer<NodeId> dead) {
-    return Behaviors.setup(context ->
-        Behaviors.withTimers(
-            timers -> new CrashDetector(context, timers, self, random, opened, lost, dead)));
+    return TimedActor.setup(
+        (context, timers) -> new CrashDetector(context, timers, self, random, opened, lost, dead));
   }
 
   @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).build();
-  }
-
-  private Behavior<Command> on(Command command) {
+  protected Behavior<Command> on(Command command) {
     switch (command) {
       case ViewChanged changed -> follow(changed.view());
       case Connect(NodeId node) -> connect(node);
@@ -161,7 +152,7 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
           boolean gone = view.node(entry.getKey()).isEmpty();
           if (gone) {
             timers.cancel(entry.getKey());
-            entry.getValue().connection().ifPresent(Adapter.toClassic(getContext())::stop);
+            entry.getValue().connection().ifPresent(Adapter.toClassic(context)::stop);
           }
           return gone;
         });
@@ -183,14 +174,13 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
       return;
     }
     long attempt = ++attempts;
-    var me = getContext().getSelf();
     ActorRef connection =
         Adapter.actorOf(
-            getContext(),
+            context,
             ProbeConnection.lasting(
                 probe.address(),
                 CONNECT_TIMEOUT,
-                event -> me.tell(new Heard(node, attempt, event))));
+                event -> tellSelf(new Heard(node, attempt, event))));
     probes.put(node, probe.connecting(connection, attempt));
   }
 
@@ -224,7 +214,7 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
       return; // logged already, or a planned stop
     }
     if (probe.ended()) {
-      getContext()
+      context
           .getLog()
           .warn(
               "node {} ({}) has crashed or was killed: its process ended without leaving the"
@@ -232,7 +222,7 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
               node,
               probe.address());
     } else {
-      getContext()
+      context
           .getLog()
           .warn(
               "node {} refuses connections at {}, but its process was not seen to end: does a"

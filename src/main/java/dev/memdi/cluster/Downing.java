@@ -2,16 +2,15 @@ package dev.memdi.cluster;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.actor.Actor;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
  * Decides when Pekko Cluster marks an incarnation of a node as down. That is necessary, because no
@@ -28,7 +27,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  * <p>A node without data marks itself as down when all nodes with data have ended or left. The
  * seeds don't look for it, so they start a new cluster, which only a new incarnation can join.
  */
-public final class Downing extends AbstractBehavior<Downing.Command> {
+public final class Downing extends Actor<Downing.Command> {
   public sealed interface Command {}
 
   public record ViewChanged(ClusterView view) implements Command {}
@@ -62,11 +61,7 @@ public final class Downing extends AbstractBehavior<Downing.Command> {
   }
 
   @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).build();
-  }
-
-  private Behavior<Command> on(Command command) {
+  protected Behavior<Command> on(Command command) {
     switch (command) {
       case ViewChanged changed -> {
         view = changed.view();
@@ -75,7 +70,7 @@ public final class Downing extends AbstractBehavior<Downing.Command> {
       case Dead said -> dead.add(said.node());
     }
     for (ClusterView.Node node : over(view, dead)) {
-      getContext()
+      context
           .getLog()
           .info(
               "node {} ({}) is marked as down: its process has ended, and other nodes wait to join"
@@ -92,7 +87,7 @@ public final class Downing extends AbstractBehavior<Downing.Command> {
     List<ClusterView.Node> holders = view.holders().nodes();
     hasSeenHolder |= !holders.isEmpty();
     if (hasSeenHolder && holders.stream().allMatch(node -> dead.contains(node.id()))) {
-      getContext()
+      context
           .getLog()
           .error(
               "this node stops: it holds no data, and all nodes with data have ended; start it"

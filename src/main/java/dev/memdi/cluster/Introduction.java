@@ -1,5 +1,6 @@
 package dev.memdi.cluster;
 
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.config.Address;
 import java.time.Duration;
@@ -98,12 +99,11 @@ public final class Introduction {
    */
   static Behavior<Look> create(
       UniqueAddress self, Supplier<CurrentClusterState> states, Consumer<Member> join) {
-    return Behaviors.setup(context ->
-        Behaviors.withTimers(timers -> {
-          timers.startTimerWithFixedDelay(new Look(), INTERVAL);
-          Introduction introduction = new Introduction(context, self, states, join);
-          return Behaviors.receiveMessage(due -> introduction.look());
-        }));
+    return TimedActor.setup((context, timers) -> {
+      timers.startTimerWithFixedDelay(new Look(), INTERVAL);
+      Introduction introduction = new Introduction(context, self, states, join);
+      return Behaviors.receiveMessage(due -> introduction.look());
+    });
   }
 
   private Behavior<Look> look() {

@@ -2,6 +2,7 @@ package dev.memdi.cluster;
 
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
+import dev.memdi.cluster.actor.Actor;
 import dev.memdi.config.Address;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -28,7 +29,7 @@ import org.apache.pekko.cluster.typed.Subscribe;
  * Sends its receiver a view of the cluster's nodes, at once and after every change, and logs the
  * changes.
  */
-public final class Members {
+public final class Members extends Actor<Members.Command> {
   public sealed interface Command permits Changed, Current, LinksChanged, HealthChanged {}
 
   /** The cluster has changed. The state that is requested next contains the change. */
@@ -36,7 +37,6 @@ public final class Members {
 
   private record Current(CurrentClusterState state) implements Command {}
 
-  private final ActorContext<Command> context;
   private final Cluster cluster;
   private final ActorRef<ClusterView> receiver;
   private final ActorRef<CurrentClusterState> states;
@@ -49,18 +49,13 @@ public final class Members {
   private List<String> lastConflicts = List.of();
 
   private Members(ActorContext<Command> context, Clock clock, ActorRef<ClusterView> receiver) {
-    this.context = context;
+    super(context);
     this.cluster = Cluster.get(context.getSystem());
     this.receiver = receiver;
     this.states = context.messageAdapter(CurrentClusterState.class, Current::new);
-    context
-        .getSystem()
-        .eventStream()
-        .tell(new EventStream.Subscribe<>(LinksChanged.class, context.getSelf().narrow()));
-    context
-        .getSystem()
-        .eventStream()
-        .tell(new EventStream.Subscribe<>(HealthChanged.class, context.getSelf().narrow()));
+    var events = context.getSystem().eventStream();
+    events.tell(new EventStream.Subscribe<>(LinksChanged.class, context.getSelf().narrow()));
+    events.tell(new EventStream.Subscribe<>(HealthChanged.class, context.getSelf().narrow()));
     subscribe(MemberEvent.class);
     subscribe(ReachabilityEvent.class);
     cluster.subscriptions().tell(new GetCurrentState(states));
@@ -71,8 +66,7 @@ public final class Members {
   }
 
   public static Behavior<Command> create(Clock clock, ActorRef<ClusterView> receiver) {
-    return Behaviors.setup(
-        context -> Behaviors.receiveMessage(new Members(context, clock, receiver)::on));
+    return Behaviors.setup(context -> new Members(context, clock, receiver));
   }
 
   private <E extends ClusterDomainEvent> void subscribe(Class<E> events) {
@@ -81,7 +75,8 @@ public final class Members {
         .tell(Subscribe.create(context.messageAdapter(events, _ -> new Changed()), events));
   }
 
-  private Behavior<Command> on(Command command) {
+  @Override
+  protected Behavior<Command> on(Command command) {
     switch (command) {
       case Changed _ -> {
         // The sender of the event answers, so the state is at least as new as the event.
@@ -102,7 +97,7 @@ public final class Members {
         publish(state);
       }
     }
-    return Behaviors.same();
+    return this;
   }
 
   private void publish(CurrentClusterState state) {

@@ -7,6 +7,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.engine.EngineException;
 import dev.memdi.leaderless.conditional.ConditionalWrites;
 import dev.memdi.leaderless.core.PartitionPlan;
@@ -43,19 +44,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * The actor of one replica of a leaderless partition. It owns the replica's state, and dispatches
  * each message to the class that handles it. The package documentation shows the flow.
  */
-public final class Partition extends AbstractBehavior<PartitionCommand> {
+public final class Partition extends TimedActor<PartitionCommand> {
   /** A message from this node. */
   sealed interface Local extends PartitionCommand {}
 
@@ -114,7 +112,6 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
 
   private final PartitionParts parts;
   private final Clock clock;
-  private final TimerScheduler<PartitionCommand> timers;
   private final LocalReplica replica;
   private final OtherReplicas others;
   private final PartitionNodes nodes;
@@ -141,10 +138,9 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
       PartitionParts parts,
       LocalReplica replica,
       boolean wasRecovering) {
-    super(context);
+    super(context, timers);
     this.parts = parts;
     this.clock = parts.clock();
-    this.timers = timers;
     this.replica = replica;
     this.others = replica.others();
     PartitionPlan plan = parts.plan();
@@ -198,21 +194,17 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
   public static Behavior<PartitionCommand> create(PartitionParts parts) {
     PartitionState state = parts.emptyState(parts.self().incarnation());
     LocalReplica empty = parts.replica(state, Optional.empty(), parts.plan().initialCompleteness());
-    return Behaviors.withTimers(
-        timers -> Behaviors.setup(context -> new Partition(context, timers, parts, empty, false)));
+    return TimedActor.setup(
+        (context, timers) -> new Partition(context, timers, parts, empty, false));
   }
 
   @Override
-  public Receive<PartitionCommand> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::guarded).build();
-  }
-
-  private Behavior<PartitionCommand> guarded(PartitionCommand command) {
+  protected Behavior<PartitionCommand> on(PartitionCommand command) {
     try {
-      return on(command);
+      return handle(command);
     } catch (EngineException e) {
       if (command instanceof OpenSnapshot || command instanceof PartitionLogMessage.Shutdown) {
-        getContext().getSelf().tell(command); // the recovery answers it
+        context.getSelf().tell(command); // the recovery answers it
       }
       return engineFailed(e);
     }
@@ -227,8 +219,7 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
     assignment.end();
     parts.listener().quorumChanged(ReadQuorum.NONE);
 
-    PartitionRecovery recovery =
-        PartitionRecovery.after(getContext(), timers, parts, replica, cause);
+    PartitionRecovery recovery = PartitionRecovery.after(context, timers, parts, replica, cause);
     lastAssignment.ifPresent(recovery::on);
     recovery.on(new ViewChanged(view));
     nodes.absent().members().map(MembersChanged::new).ifPresent(recovery::on);
@@ -251,7 +242,7 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
     return parts.table().isInEngine() ? open.add(request, whenDone) : whenDone;
   }
 
-  private Behavior<PartitionCommand> on(PartitionCommand command) {
+  private Behavior<PartitionCommand> handle(PartitionCommand command) {
     return switch (command) {
       case Local local -> onLocal(local);
       case PartitionMessage message -> onReplica(message);
@@ -304,11 +295,11 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
       case Tick _ -> tick();
       case Expire _ -> {
         if (!replica.isCongested() && operations.expiry().expire(EXPIRED_AT_ONCE)) {
-          getContext().getSelf().tell(new Expire());
+          context.getSelf().tell(new Expire());
         }
       }
       case Erase(long begun, boolean saves, var then) -> {
-        getContext().getSelf().tell(new Expire());
+        context.getSelf().tell(new Expire());
         if (parts.table().nextDeadline() > begun && replica.erase(begun, saves)) {
           then.accept(replica.log().flatMap(log -> log.storage().engine()).map(it -> it.stores()));
         }
@@ -366,8 +357,7 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
         reads.onResponse(response, !news.items().isEmpty());
       }
       case PartitionMessage.Compressed unreadable -> acks.add(unreadable.from(), false);
-      case PartitionMessage.Slice slice ->
-          nodes.onSlice(slice).ifPresent(getContext().getSelf()::tell);
+      case PartitionMessage.Slice slice -> nodes.onSlice(slice).ifPresent(context.getSelf()::tell);
       case PartitionMessage.SliceAck ack -> nodes.onSliceAck(ack);
       case PartitionMessage.WatchRequest watch -> watch(watch);
       case PartitionMessage.WatchResponse _ -> {} // for an earlier process, which held no data
@@ -383,7 +373,7 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
     }
     long copies = 2 * (bytes + replica.valueBytes(put.items().stream().map(Put.Item::key)));
     long awaited = Math.min(copies, 16 * LARGE_MERGE); // an idle node merges whatever it gets
-    return awaited > MemoryAccount.of(getContext().getSystem()).affordable();
+    return awaited > MemoryAccount.of(context.getSystem()).affordable();
   }
 
   private boolean isOverloaded() {
@@ -392,7 +382,6 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
   }
 
   private void watch(PartitionMessage.WatchRequest watch) {
-    ActorRef<PartitionCommand> self = getContext().getSelf();
     Consumer<Changes> answer =
         changes ->
             nodes.send(
@@ -404,7 +393,7 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
             new PartitionHistory.Question(
                 watch.prefix(),
                 watch.position(),
-                changes -> self.tell(new Resume(() -> answer.accept(changes)))));
+                changes -> tellSelf(new Resume(() -> answer.accept(changes)))));
   }
 
   private void onStatus(PartitionMessage.Report report) {
@@ -433,7 +422,7 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
     if (!flushing) {
       flushing = true;
       flushAskedAt = parts.table().isInEngine() ? clock.nanos() : 0;
-      getContext().getSelf().tell(new Flush());
+      context.getSelf().tell(new Flush());
     }
     assignment.report();
     parts.listener().stepped(replica.state());
@@ -540,7 +529,7 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
     timers.cancelAll(); // some would send keys of the emptied table, which look deleted
     parts.table().clear();
     PartitionState empty = parts.emptyState(parts.rules().nextWriter(replica.state().writer()));
-    Partition next = new Partition(getContext(), timers, parts, replica.reset(empty), false);
+    Partition next = new Partition(context, timers, parts, replica.reset(empty), false);
     lastAssignment.ifPresent(next::on);
     next.on(new ViewChanged(view));
     nodes.absent().members().map(MembersChanged::new).ifPresent(next::on);

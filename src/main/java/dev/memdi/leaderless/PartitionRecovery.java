@@ -2,6 +2,7 @@ package dev.memdi.leaderless;
 
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.config.Settings;
 import dev.memdi.durable.BlockingWorker;
@@ -29,18 +30,16 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * A partition while its log is read. Requests wait. Messages of other nodes are dropped: they come
  * again. After a failure of its storage engine, a partition starts here once more.
  */
-public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> {
+public final class PartitionRecovery extends TimedActor<PartitionCommand> {
   /** The number of chunks or events to read before other partitions get their turn. */
   private static final int AT_A_TIME = 16;
 
@@ -57,7 +56,6 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
       PartitionLogMessage.Opened log, PartitionLoader loader, Optional<PartitionFlusher> flusher) {}
 
   private final PartitionParts parts;
-  private final TimerScheduler<PartitionCommand> timers;
   private final PartitionStorage storage;
 
   private RecoveryProgress progress = new RecoveryProgress("");
@@ -79,9 +77,8 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
       PartitionParts parts,
       PartitionStorage storage,
       long writer) {
-    super(context);
+    super(context, timers);
     this.parts = parts;
-    this.timers = timers;
     this.storage = storage;
     this.state = parts.emptyState(writer);
     parts.listener().catchesUp(true);
@@ -91,10 +88,8 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
 
   /** A partition that keeps its data on disk. With an engine, it needs a blocking dispatcher. */
   public static Behavior<PartitionCommand> create(PartitionParts parts, PartitionStorage storage) {
-    return Behaviors.withTimers(timers ->
-        Behaviors.setup(context ->
-            new PartitionRecovery(context, timers, parts, storage, parts.self().incarnation())
-                .open()));
+    return TimedActor.setup((context, timers) ->
+        new PartitionRecovery(context, timers, parts, storage, parts.self().incarnation()).open());
   }
 
   /** Takes the place of a replica whose engine has failed. Its writer may have lost dots. */
@@ -114,12 +109,11 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
   }
 
   private PartitionRecovery open() {
-    progress = DurableLog.follow(storage.name(), "a partition", getContext().getSystem());
+    progress = DurableLog.follow(storage.name(), "a partition", context.getSystem());
     storage.health().recovering(progress);
-    ActorRef<PartitionLogMessage> self = getContext().getSelf().narrow();
+    ActorRef<PartitionLogMessage> self = context.getSelf().narrow();
     opener =
-        Optional.of(
-            getContext().spawn(LogOpener.create(storage, self, storeDamaged), "log-opener"));
+        Optional.of(context.spawn(LogOpener.create(storage, self, storeDamaged), "log-opener"));
     storeDamaged = false;
     reopening = false;
     return this;
@@ -128,7 +122,7 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
   private void engineFailed(EngineException cause) {
     String what = cause.isDamage() ? "has found damage" : "has failed, and is tried again";
     String reason = "the storage engine %s: %s".formatted(what, cause.getMessage());
-    getContext().getLog().error("{}: {}", storage.name(), reason);
+    context.getLog().error("{}: {}", storage.name(), reason);
     storage.health().failed(reason);
     storeDamaged = cause.isDamage();
     opener = Optional.empty();
@@ -138,7 +132,7 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
   }
 
   private void stopChildren() {
-    getContext().getChildren().forEach(getContext()::stop);
+    context.getChildren().forEach(context::stop);
   }
 
   /** Saves what only the heap has, and waits until the log and the flush have stopped. */
@@ -154,19 +148,15 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
       }
     } else if (message instanceof PartitionLogMessage.Opened late) {
       late.found().chunks().ifPresent(Chunked.Chunks::release);
-    } else if (!reopening && getContext().getChildren().isEmpty()) {
+    } else if (!reopening && context.getChildren().isEmpty()) {
       reopening = true;
-      getContext().getSelf().tell(new Reopen());
+      context.getSelf().tell(new Reopen());
     }
     refuseLate();
   }
 
   @Override
-  public Receive<PartitionCommand> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).build();
-  }
-
-  Behavior<PartitionCommand> on(PartitionCommand command) {
+  protected Behavior<PartitionCommand> on(PartitionCommand command) {
     switch (command) {
       case PartitionLogMessage.Shutdown settle -> settle.whenDone().run();
       case PartitionLogMessage message when opener.isEmpty() -> afterFailure(message);
@@ -209,16 +199,15 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
   }
 
   private PartitionFlusher flusher(PartitionStorage.InEngine engine) {
-    return new PartitionFlusher(engine, this::flush, getContext().getSelf()::tell);
+    return new PartitionFlusher(engine, this::flush, context.getSelf()::tell);
   }
 
   /** The worker is a child, so a later recovery waits for its end. */
   private void flush(Runnable task) {
-    getContext()
-        .spawn(
-            BlockingWorker.once(task),
-            "flush-" + ++flushes,
-            DispatcherSelector.fromConfig(Settings.ENGINE_FLUSHES));
+    context.spawn(
+        BlockingWorker.once(task),
+        "flush-" + ++flushes,
+        DispatcherSelector.fromConfig(Settings.ENGINE_FLUSHES));
   }
 
   private void beginAgain() {
@@ -241,7 +230,7 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
     try {
       if (!readSome(now.loader())) {
         now.loader().report(progress);
-        getContext().getSelf().tell(new PartitionLogMessage.Continue());
+        context.getSelf().tell(new PartitionLogMessage.Continue());
         return this;
       }
     } catch (EngineException e) {
@@ -256,29 +245,28 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
     }
     timers.startTimerWithFixedDelay(
         PartitionLogMessage.Continue.class, new PartitionLogMessage.Continue(), REVIEW);
-    AdmissionStatus admission = AdmissionStatus.of(getContext().getSystem());
+    AdmissionStatus admission = AdmissionStatus.of(context.getSystem());
     PartitionLog written =
         new PartitionLog(
             storage,
             state,
-            RetainedSegments.by(storage.name(), Adapter.toClassic(getContext().getSystem())),
-            getContext()
-                .messageAdapter(
-                    DurableLog.Reply.class,
-                    reply -> {
-                      admission.wrote();
-                      return new PartitionLogMessage.Replied(reply);
-                    }),
+            RetainedSegments.by(storage.name(), Adapter.toClassic(context.getSystem())),
+            context.messageAdapter(
+                DurableLog.Reply.class,
+                reply -> {
+                  admission.wrote();
+                  return new PartitionLogMessage.Replied(reply);
+                }),
             opener.orElseThrow(),
             now.flusher(),
-            MemoryAccount.of(getContext().getSystem()));
+            MemoryAccount.of(context.getSystem()));
     written.begin(log);
     storage.health().recovering(null);
     boolean isFirst = !log.found().state().hasBegun() && !log.replacesDamaged();
     StoredChange.Complete found =
         isFirst ? parts.plan().initialCompleteness() : log.found().state().complete();
     LocalReplica replica = parts.replica(state, Optional.of(written), found);
-    return handOver(new Partition(getContext(), timers, parts, replica, true));
+    return handOver(new Partition(context, timers, parts, replica, true));
   }
 
   /** What has waited comes before the mailbox, which may have later writes and newer views. */

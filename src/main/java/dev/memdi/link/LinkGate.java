@@ -1,5 +1,6 @@
 package dev.memdi.link;
 
+import dev.memdi.cluster.actor.Extensions;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -18,12 +19,7 @@ public final class LinkGate implements Extension {
   public static final String TEST_MODE = "pekko.remote.artery.advanced.test-mode";
 
   private static final ExtensionId<LinkGate> ID =
-      new ExtensionId<>() {
-        @Override
-        public LinkGate createExtension(ActorSystem<?> system) {
-          return new LinkGate(system.settings().config().getBoolean(TEST_MODE));
-        }
-      };
+      Extensions.id(system -> new LinkGate(system.settings().config().getBoolean(TEST_MODE)));
 
   private final boolean enabled;
   private volatile boolean closed;

@@ -6,6 +6,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.cluster.LinksChanged;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.cluster.transport.LargeMessageReceiver;
 import dev.memdi.cluster.transport.Relays;
@@ -25,13 +26,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.eventstream.EventStream;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
@@ -40,7 +38,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * connects there. It retries both until there is a link. Meanwhile, messages go through a relay if
  * {@link LinkStates} names one.
  */
-public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
+public final class PeerLinks extends TimedActor<PeerLinks.Command> {
   /** The actor's name. Its parent is the system guardian. */
   public static final String NAME = "memdi-links";
 
@@ -91,7 +89,6 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
   private final NodeId self;
   private final LinkRegistry linkRegistry;
   private final Connector connector;
-  private final TimerScheduler<Command> timers;
   private final Bytes token = randomToken();
   private final Bytes answer;
   private final Map<NodeId, Peer> peers = new TreeMap<>();
@@ -119,9 +116,8 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
       String listenAt,
       EventLoops loops,
       LinkRegistry linkRegistry) {
-    super(context);
+    super(context, timers);
     this.self = self;
-    this.timers = timers;
     this.states = new LinkStates(self);
     this.linkRegistry = linkRegistry;
     this.answer = Tls.of(context.getSystem()).hasSecret() ? randomToken() : Bytes.EMPTY;
@@ -143,32 +139,23 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
    */
   public static Behavior<Command> create(
       NodeId self, ClusterSettings.Link settings, String listenAt, LinkRegistry linkRegistry) {
-    return Behaviors.setup(context ->
-        Behaviors.withTimers(timers -> {
-          Optional<EventLoops> loops = EventLoops.ofThisThread();
-          if (loops.isEmpty()) {
-            context
-                .getLog()
-                .warn(
-                    "{} does not use {}: nodes communicate by Pekko remoting only",
-                    Settings.DATA_PATH,
-                    LoopExecutor.class);
-            return Behaviors.empty();
-          }
-          return new PeerLinks(
-              context, timers, self, settings, listenAt, loops.get(), linkRegistry);
-        }));
+    return TimedActor.setup((context, timers) -> {
+      Optional<EventLoops> loops = EventLoops.ofThisThread();
+      if (loops.isEmpty()) {
+        context
+            .getLog()
+            .warn(
+                "{} does not use {}: nodes communicate by Pekko remoting only",
+                Settings.DATA_PATH,
+                LoopExecutor.class);
+        return Behaviors.empty();
+      }
+      return new PeerLinks(context, timers, self, settings, listenAt, loops.get(), linkRegistry);
+    });
   }
 
   @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder()
-        .onAnyMessage(this::on)
-        .onSignal(PostStop.class, _ -> stopped())
-        .build();
-  }
-
-  private Behavior<Command> on(Command command) {
+  protected Behavior<Command> on(Command command) {
     switch (command) {
       case ViewChanged changed -> follow(changed.view());
       case Offer offer -> {
@@ -183,7 +170,7 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
         peers.forEach(this::connect);
       }
       case CannotListen not ->
-          getContext()
+          context
               .getLog()
               .warn(
                   "can't listen for links, so nodes communicate by Pekko remoting only: {}",
@@ -200,12 +187,12 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
 
   private void retry() {
     for (NodeId lost : states.tick()) {
-      RemotingReset.start(getContext().getSystem(), requireNonNull(peers.get(lost)).address);
+      RemotingReset.start(context.getSystem(), requireNonNull(peers.get(lost)).address);
     }
     peers.forEach(this::connect);
     for (Peer peer : peers.values()) {
       if (peer.link.isEmpty()) {
-        Adapter.toClassic(getContext().getSystem())
+        Adapter.toClassic(context.getSystem())
             .actorSelection(pekko(peer) + PATH)
             .tell(new Unlinked(self), org.apache.pekko.actor.ActorRef.noSender());
         retryLater();
@@ -226,7 +213,7 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
       }
     }
 
-    ActorSystem<?> system = getContext().getSystem();
+    ActorSystem<?> system = context.getSystem();
     Map<org.apache.pekko.actor.Address, Relays.Relay> relays = new HashMap<>();
     states
         .relays()
@@ -285,9 +272,7 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
   }
 
   private void retryLater() {
-    if (!timers.isTimerActive(Retry.class)) {
-      timers.startSingleTimer(Retry.class, new Retry(), RETRY_INTERVAL);
-    }
+    scheduleOnce(new Retry(), RETRY_INTERVAL);
   }
 
   private void opened(NodeId id, Link link) {
@@ -324,20 +309,20 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
     link.close();
   }
 
-  private Behavior<Command> stopped() {
+  @Override
+  protected void onStop() {
     peers.values().forEach(peer -> peer.link.ifPresent(link -> drop(peer, link)));
     listening.ifPresent(now -> {
       var _ = now.server().close();
     });
-    return this;
   }
 
   private org.apache.pekko.actor.Address pekko(Peer peer) {
     return new org.apache.pekko.actor.Address(
-        "pekko", getContext().getSystem().name(), peer.address.host(), peer.address.port());
+        "pekko", context.getSystem().name(), peer.address.host(), peer.address.port());
   }
 
   private ActorRef<Command> remote(Peer peer) {
-    return new ActorLocator(getContext().getSystem()).actorAt(peer.address.toString(), PATH);
+    return new ActorLocator(context.getSystem()).actorAt(peer.address.toString(), PATH);
   }
 }

@@ -12,6 +12,7 @@ import dev.memdi.catalog.CatalogWriter;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.cluster.LeaderPreference;
+import dev.memdi.cluster.actor.Actor;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.PeerReceiver;
@@ -32,7 +33,6 @@ import dev.memdi.node.shard.NodeKeyspaces;
 import dev.memdi.node.shard.PeerKeyspaces;
 import dev.memdi.node.shard.ShardSpawner;
 import dev.memdi.pubsub.Channels;
-import dev.memdi.pubsub.ClusterChannels;
 import dev.memdi.raft.ShardReplica;
 import dev.memdi.raft.wire.WireSerializer;
 import dev.memdi.routing.BlockedClients;
@@ -52,10 +52,8 @@ import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
  * The parent of a node's actors: for each shard, a replica and this node's session. It receives
@@ -72,7 +70,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  *     └─ bulk                   large messages from other nodes (dev.memdi.cluster)
  * </pre>
  */
-public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
+public final class NodeGuardian extends Actor<NodeGuardian.Command> {
   /** The name of the guardian, which is the first part of the path of all its children. */
   public static final String NAME = NodeParts.GUARDIAN;
 
@@ -157,7 +155,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private final LeaderlessPartitions leaderless;
   private final Optional<CatalogActors> catalog;
   private final ActorRef<Administrator.Command> administrator;
-  private final ClusterChannels channels;
+  private final Channels channels;
   private final LeaderDirectory leaders;
   private final WithoutDataCheck withoutData;
 
@@ -180,7 +178,6 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private NodeGuardian(ActorContext<Command> context, NodeParts parts) {
     super(context);
     this.parts = parts;
-    ActorRef<Command> self = context.getSelf();
     this.withoutData =
         new WithoutDataCheck(
             parts.self().id().name(),
@@ -200,9 +197,9 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             context.getSystem(), parts.self().id(), parts.self().address(), sender, parts.clock());
     NodeCursors.share(NodeCursors.of(context.getSystem()), peers);
     NodeAccounts.share(context.getSystem(), peers);
-    channels = new ClusterChannels(peers, !parts.settings().node().resp().redirect());
+    channels = new Channels(peers, !parts.settings().node().resp().redirect());
     peers.serve(PeerNote.Topic.CHANNELS, channels);
-    var erasure = Erasure.serve(peers, context.getSystem(), run -> self.tell(new Erase(run)));
+    var erasure = Erasure.serve(peers, context.getSystem(), run -> tellSelf(new Erase(run)));
     context.spawn(PeerReceiver.create(peers), PeerReceiver.NAME);
     ShardSpawner spawner = new ShardSpawner(context, parts, sender, channels);
     leaderless = new LeaderlessPartitions(context, parts, sender);
@@ -224,9 +221,9 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
                     new CatalogActors.ForPrimary(
                         leaders.primary(),
                         peers,
-                        changed -> self.tell(new PreferenceChanged(changed))),
+                        changed -> tellSelf(new PreferenceChanged(changed))),
                     erasure,
-                    cached -> self.tell(new QuotasChanged(cached.quotas()))))
+                    cached -> tellSelf(new QuotasChanged(cached.quotas()))))
             : Optional.empty();
     peerKeyspaces =
         new PeerKeyspaces(new EventContext<>(context, PeerEvent::new), parts, keyspaces, peers);
@@ -265,11 +262,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   }
 
   @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).build();
-  }
-
-  private Behavior<Command> on(Command command) {
+  protected Behavior<Command> on(Command command) {
     switch (command) {
       case ViewChanged changed -> show(changed.view());
       case RemoveNodes removal -> {
@@ -301,9 +294,8 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
               keyspaces.shards().map(ShardSpawner.ShardActors::session).toList(), then);
       case FinishRequests finish -> finishRequests(finish.expectsOutcome());
       case Settle settle ->
-          getContext()
-              .spawnAnonymous(
-                  LogsSettled.create(replicas(), () -> leaderless.settle(settle.replyTo())));
+          context.spawnAnonymous(
+              LogsSettled.create(replicas(), () -> leaderless.settle(settle.replyTo())));
       case AssignmentsChanged changed -> {
         if (!changed.equals(assignments)) {
           assignments = changed;
@@ -344,8 +336,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     var shards = keyspaces.shards().toList();
     run.start(
         catalog.map(it -> it.cached().get()).orElse(ClusterCatalog.NONE).holders(),
-        new NodeErasure(
-            parts, getContext().getSystem(), shards, replicas(), leaderless.partitions()));
+        new NodeErasure(parts, context.getSystem(), shards, replicas(), leaderless.partitions()));
   }
 
   private void show(ClusterView changed) {
@@ -373,11 +364,10 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   }
 
   private void announce(ClusterCatalog changed) {
-    ActorRef<Command> self = getContext().getSelf();
-    self.tell(new AssignmentsChanged(changed.assignments(), changed.draining()));
-    self.tell(new KeyspacesChanged(changed.keyspaces()));
-    self.tell(new QuotasChanged(changed.quotas()));
-    self.tell(new CatalogEvent(new CatalogReplica.Followed(changed)));
+    tellSelf(new AssignmentsChanged(changed.assignments(), changed.draining()));
+    tellSelf(new KeyspacesChanged(changed.keyspaces()));
+    tellSelf(new QuotasChanged(changed.quotas()));
+    tellSelf(new CatalogEvent(new CatalogReplica.Followed(changed)));
   }
 
   /** Tells new shards what the others know, and the catalog's writer what this node holds. */

@@ -9,6 +9,7 @@ import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.placement.core.PlacementSettings;
@@ -22,10 +23,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
@@ -33,7 +31,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * plans. It asks all nodes for their {@link NodeDescription}, and writes the decisions of its
  * {@link BalancerTerm} to the catalog, one at a time. The others only answer it.
  */
-public final class Balancer extends AbstractBehavior<Balancer.Command> {
+public final class Balancer extends TimedActor<Balancer.Command> {
   /** The balancer's name among its node's actors. */
   public static final String NAME = "balancer";
 
@@ -84,7 +82,6 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
       List<LeaderlessKeyspace> leaderless,
       Findings findings) {}
 
-  private final TimerScheduler<Command> timers;
   private final Parts parts;
   private final ActorLocator locator;
   private final MessageSender sender;
@@ -98,8 +95,7 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
   private long needed; // the cached catalog must include this revision before the next plan
 
   private Balancer(ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
-    super(context);
-    this.timers = timers;
+    super(context, timers);
     this.parts = parts;
     this.locator = new ActorLocator(context.getSystem());
     this.sender = new MessageSender(context.getSystem());
@@ -107,16 +103,11 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
   }
 
   public static Behavior<Command> create(Parts parts) {
-    return Behaviors.withTimers(
-        timers -> Behaviors.setup(context -> new Balancer(context, timers, parts)));
+    return TimedActor.setup((context, timers) -> new Balancer(context, timers, parts));
   }
 
   @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).build();
-  }
-
-  private Behavior<Command> on(Command command) {
+  protected Behavior<Command> on(Command command) {
     switch (command) {
       case Describe(ActorRef<Command> replyTo) -> {
         NodeDescription own = parts.description().get();
@@ -142,7 +133,7 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
         if (outcome instanceof Outcome.Done(Result result, var _)) {
           needed = ClusterCatalog.revision(result).index();
           if (!planned.change().isEmpty()) {
-            getContext().getLog().info("moving {}", planned.change());
+            context.getLog().info("moving {}", planned.change());
           }
         }
       }
@@ -186,7 +177,7 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
       String name = node.id().name();
       if (node.reachable() && !name.equals(parts.self())) {
         awaited.add(name);
-        locator.<Command>actorAt(node.address(), PATH).tell(new Describe(getContext().getSelf()));
+        locator.<Command>actorAt(node.address(), PATH).tell(new Describe(context.getSelf()));
       }
     }
     awaited.add(parts.self());
@@ -213,11 +204,10 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
 
   private void write(BalancerTerm.Planned planned) {
     isWriting = true;
-    ActorRef<Command> self = getContext().getSelf();
     parts
         .router()
         .submit(
             ClusterCatalog.request(planned.write()),
-            outcome -> self.tell(new Written(planned, outcome)));
+            outcome -> tellSelf(new Written(planned, outcome)));
   }
 }

@@ -12,6 +12,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Seats;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.cluster.LeaderPreference;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.placement.core.PrimaryPlan;
@@ -29,11 +30,7 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.PostStop;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
@@ -44,7 +41,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * <p>Monitors also send each new record to each other. So a node learns of a change at once, even
  * if its replica of the catalog is behind, or if it still waits for the answer of a dead one.
  */
-public final class PrimaryMonitor extends AbstractBehavior<PrimaryMonitor.Command> {
+public final class PrimaryMonitor extends TimedActor<PrimaryMonitor.Command> {
   public sealed interface Command {}
 
   public record ViewChanged(ClusterView view) implements Command {}
@@ -100,7 +97,6 @@ public final class PrimaryMonitor extends AbstractBehavior<PrimaryMonitor.Comman
 
   private record Waiting(Primary.HandOver request, long since) {}
 
-  private final TimerScheduler<Command> timers;
   private final Parts parts;
   private final PrimaryPlan plan;
   private final List<Waiting> waiting = new ArrayList<>();
@@ -118,9 +114,8 @@ public final class PrimaryMonitor extends AbstractBehavior<PrimaryMonitor.Comman
 
   private PrimaryMonitor(
       ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
-    super(context);
+    super(context, timers);
     context.setLoggerName(PrimaryMonitor.class);
-    this.timers = timers;
     this.parts = parts;
     this.plan = new PrimaryPlan(parts.peers().self());
   }
@@ -129,8 +124,7 @@ public final class PrimaryMonitor extends AbstractBehavior<PrimaryMonitor.Comman
   public static ActorRef<Command> spawn(ActorContext<?> parent, Parts parts) {
     ActorRef<Command> monitor =
         parent.spawn(
-            Behaviors.withTimers(
-                timers -> Behaviors.setup(context -> new PrimaryMonitor(context, timers, parts))),
+            TimedActor.setup((context, timers) -> new PrimaryMonitor(context, timers, parts)),
             "primary");
     parts.primary().follow(request -> monitor.tell(new Asked(request)));
     parts
@@ -158,17 +152,13 @@ public final class PrimaryMonitor extends AbstractBehavior<PrimaryMonitor.Comman
   }
 
   @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).onSignal(PostStop.class, _ -> end()).build();
-  }
-
-  private Behavior<Command> end() {
+  protected void onStop() {
     parts.primary().follow(request -> request.whenDone().accept(false));
     waiting.forEach(each -> each.request().whenDone().accept(false));
-    return this;
   }
 
-  private Behavior<Command> on(Command command) {
+  @Override
+  protected Behavior<Command> on(Command command) {
     switch (command) {
       case ViewChanged changed -> {
         joinedAt = view.nodes().isEmpty() ? now() : joinedAt;
@@ -238,7 +228,7 @@ public final class PrimaryMonitor extends AbstractBehavior<PrimaryMonitor.Comman
     String before = plan.current().node();
     boolean isNews = plan.learn(record, now());
     if (isNews && !before.isEmpty() && !before.equals(record.node())) {
-      getContext()
+      context
           .getLog()
           .info("{} is the primary in place of {}: {}", record.node(), before, record.why().text());
     }
@@ -299,14 +289,13 @@ public final class PrimaryMonitor extends AbstractBehavior<PrimaryMonitor.Comman
     }
     if (wanted.filter(record -> !record.agreesWith(PrimaryEntry.read(catalog))).isPresent()) {
       isWriting = true;
-      ActorRef<Command> self = getContext().getSelf();
       String recorder = parts.peers().self().name();
       var write = PrimaryEntry.write(catalog, wanted.get(), recorder, parts.clock().epochMillis());
       parts
           .router()
           .submit(
               ClusterCatalog.request(write, WRITE_TIMEOUT),
-              outcome -> self.tell(new Written(outcome)));
+              outcome -> tellSelf(new Written(outcome)));
     }
   }
 

@@ -1,7 +1,10 @@
 package dev.memdi.raft;
 
+import static org.slf4j.event.Level.INFO;
+
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.actor.Actor;
 import dev.memdi.config.Settings;
 import dev.memdi.durable.BlockingWorker;
 import dev.memdi.durable.DurableLog;
@@ -21,16 +24,14 @@ import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Terminated;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
  * Runs a replica that holds data of its shard, and supervises its actors. If the log or the storage
  * engine fails, all of them stop and the replica starts again from what is durable. If another
  * actor fails, the replica stops for good.
  */
-final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
+final class ActiveReplica extends Actor<ShardReplica.Command> {
   private final ReplicaContext replica;
   private final Optional<ActorRef<DurableLog.Command<LogEvent>>> log;
   private final DurableChange.Created created;
@@ -106,14 +107,7 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
   }
 
   @Override
-  public Receive<ShardReplica.Command> createReceive() {
-    return newReceiveBuilder()
-        .onAnyMessage(this::on)
-        .onSignal(Terminated.class, this::ended)
-        .build();
-  }
-
-  private Behavior<ShardReplica.Command> on(ShardReplica.Command command) {
+  protected Behavior<ShardReplica.Command> on(ShardReplica.Command command) {
     switch (command) {
       case ShardReplica.BootstrapMessage about -> {
         if (replica.isForMe(about.to())) {
@@ -167,7 +161,7 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
         if (!discard.removed().equals(created.self())) {
           return this; // of an earlier replica
         }
-        logRemoval();
+        replica.log(INFO, "the replica was removed; its data is deleted");
         return log.isPresent()
             ? RecoveringReplica.discard(replica, log.get())
             : BlankReplica.afterRemoval(replica);
@@ -236,7 +230,8 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
     return !ReplicaIdentity.isOf(replica.environment.self().id(), created.self());
   }
 
-  private Behavior<ShardReplica.Command> ended(Terminated terminated) {
+  @Override
+  protected Behavior<ShardReplica.Command> onTerminated(Terminated terminated) {
     Throwable cause = DurableLog.causeOf(terminated);
     if (log.filter(ref -> ref.path().equals(terminated.getRef().path())).isPresent()) {
       return RecoveringReplica.logFailed(replica, cause);
@@ -244,8 +239,8 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
     if (EngineException.in(cause).isPresent()) {
       return RecoveringReplica.engineFailed(replica, EngineException.in(cause).get());
     }
-    replica
-        .log()
+    context
+        .getLog()
         .error(
             "{}: the replica failed and has stopped; restart the node to replace it",
             Keyspaces.nameOf(replica.shard),
@@ -255,10 +250,5 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
       replica.reads.close();
       replica.edge.accept(LeaderChange.noReplica(replica.shard));
     });
-  }
-
-  private void logRemoval() {
-    String shard = Keyspaces.nameOf(replica.shard);
-    replica.log().info("{}: the replica was removed; its data is deleted", shard);
   }
 }

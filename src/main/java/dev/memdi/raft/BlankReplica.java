@@ -1,8 +1,10 @@
 package dev.memdi.raft;
 
+import static org.slf4j.event.Level.INFO;
+
 import dev.memdi.api.ClusterView;
-import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.actor.Actor;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.ShardBootstrap;
@@ -15,9 +17,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Terminated;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
  * A replica that holds no data of its shard. It waits until the shard is created, or until the
@@ -27,7 +27,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  * nothing to report or propose. A change of the cluster wakes it to propose, and a leader that does
  * not know yet that it is blank wakes it to report.
  */
-final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
+final class BlankReplica extends Actor<ShardReplica.Command> {
   private static final long NOTED = 1;
   private static final long CREATING = 2;
   private static final Duration ANNOUNCE_INTERVAL = Duration.ofMillis(200);
@@ -110,16 +110,12 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
   }
 
   @Override
-  public Receive<ShardReplica.Command> createReceive() {
-    return newReceiveBuilder()
-        .onAnyMessage(this::on)
-        .onSignal(
-            Terminated.class,
-            ended -> RecoveringReplica.logFailed(replica, DurableLog.causeOf(ended)))
-        .build();
+  protected Behavior<ShardReplica.Command> onTerminated(Terminated ended) {
+    return RecoveringReplica.logFailed(replica, DurableLog.causeOf(ended));
   }
 
-  private Behavior<ShardReplica.Command> on(ShardReplica.Command command) {
+  @Override
+  protected Behavior<ShardReplica.Command> on(ShardReplica.Command command) {
     return switch (command) {
       case ShardReplica.BootstrapDue due -> announce();
       case ShardReplica.BootstrapMessage about ->
@@ -311,12 +307,7 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
 
   private Behavior<ShardReplica.Command> activate(DurableChange.Created created) {
     replica.timers.cancel(ShardReplica.BootstrapDue.class);
-    replica
-        .log()
-        .info(
-            "{}: {}",
-            Keyspaces.nameOf(replica.shard),
-            created.initialVoter() ? "created" : "joined");
+    replica.log(INFO, created.initialVoter() ? "created" : "joined");
     return new ActiveReplica(replica, log, InitialState.blank(replica.environment, created));
   }
 }

@@ -3,20 +3,19 @@ package dev.memdi.raft;
 import static dev.memdi.raft.ReplicaContext.PAUSE;
 import static dev.memdi.raft.ReplicaContext.POLL_INTERVAL;
 
+import dev.memdi.cluster.actor.Actor;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Terminated;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
  * The end of a replica whose keyspace was dropped. It stops the replica's actors, deletes the log
  * and the stores, and stops itself when nothing is left.
  */
-final class DroppedReplica extends AbstractBehavior<ShardReplica.Command> {
+final class DroppedReplica extends Actor<ShardReplica.Command> {
 
   private final ReplicaContext replica;
   private final LogDiscard removal;
@@ -36,11 +35,7 @@ final class DroppedReplica extends AbstractBehavior<ShardReplica.Command> {
   }
 
   @Override
-  public Receive<ShardReplica.Command> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).build();
-  }
-
-  private Behavior<ShardReplica.Command> on(ShardReplica.Command command) {
+  protected Behavior<ShardReplica.Command> on(ShardReplica.Command command) {
     switch (command) {
       case ShardReplica.TryAgain again when replica.left() > 0 -> replica.tryAgainIn(POLL_INTERVAL);
       case ShardReplica.TryAgain again when replica.environment.log().isEmpty() -> {

@@ -1,6 +1,7 @@
 package dev.memdi.raft;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.raft.core.VoteRequest;
 import dev.memdi.raft.core.campaign.Campaign;
@@ -13,10 +14,8 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
@@ -28,7 +27,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  *   Suspect ─► VoteRequest? ─► pre-vote ─majority─► BeginTerm ─► vote ─majority─► BecomeLeader
  * </pre>
  */
-public final class ElectionCoordinator extends AbstractBehavior<ElectionCoordinator.Command> {
+public final class ElectionCoordinator extends TimedActor<ElectionCoordinator.Command> {
   sealed interface Command {}
 
   /** The leader may have failed. */
@@ -93,7 +92,6 @@ public final class ElectionCoordinator extends AbstractBehavior<ElectionCoordina
   private final Peer self;
   private final long lineage;
   private final ReplicaRefs refs;
-  private final TimerScheduler<Command> timers;
   private final ActorRef<Replicator.Command> replicator;
   private final MajorityLossDetector majorityLoss;
   private final MissingLeaderMonitor missingLeader;
@@ -104,17 +102,14 @@ public final class ElectionCoordinator extends AbstractBehavior<ElectionCoordina
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       ReplicaEnvironment environment,
-      Peer self,
-      long lineage,
       ReplicaRefs refs,
-      ActorRef<Replicator.Command> replicator) {
-    super(context);
-    this.self = self;
-    this.timers = timers;
+      Start start) {
+    super(context, timers);
+    this.self = start.self();
     this.environment = environment;
-    this.lineage = lineage;
+    this.lineage = start.lineage();
     this.refs = refs;
-    this.replicator = replicator;
+    this.replicator = start.replicator();
     this.majorityLoss = new MajorityLossDetector(environment, refs.shard(), context.getLog());
     this.missingLeader =
         new MissingLeaderMonitor(environment, self.id(), refs.shard(), context.getLog());
@@ -123,29 +118,16 @@ public final class ElectionCoordinator extends AbstractBehavior<ElectionCoordina
   /** A coordinator without a replica. The actor outlives restarts of the replica. */
   static Behavior<Command> idle(ReplicaEnvironment environment, ReplicaRefs refs) {
     return Behaviors.receiveMessage(message ->
-        message instanceof Start start
-            ? create(environment, start.self(), start.lineage(), refs, start.replicator())
-            : Behaviors.same());
+        message instanceof Start start ? create(environment, refs, start) : Behaviors.same());
   }
 
-  static Behavior<Command> create(
-      ReplicaEnvironment environment,
-      Peer self,
-      long lineage,
-      ReplicaRefs refs,
-      ActorRef<Replicator.Command> replicator) {
-    return Behaviors.withTimers(timers ->
-        Behaviors.setup(context ->
-            new ElectionCoordinator(
-                context, timers, environment, self, lineage, refs, replicator)));
+  static Behavior<Command> create(ReplicaEnvironment environment, ReplicaRefs refs, Start start) {
+    return TimedActor.setup(
+        (context, timers) -> new ElectionCoordinator(context, timers, environment, refs, start));
   }
 
   @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).build();
-  }
-
-  private Behavior<Command> on(Command command) {
+  protected Behavior<Command> on(Command command) {
     switch (command) {
       case Start again -> {}
       case Suspend suspend -> {
@@ -209,7 +191,7 @@ public final class ElectionCoordinator extends AbstractBehavior<ElectionCoordina
   private boolean isForMe(Peer from, NodeId to, long itsLineage) {
     return environment.rules().isMeantFor(to, self.id())
         && itsLineage == lineage
-        && AdmissionStatus.of(getContext().getSystem()).mayHear(from.address());
+        && AdmissionStatus.of(context.getSystem()).mayHear(from.address());
   }
 
   /** Requests the replicator's vote request. Repeats that until a leader is heard. */

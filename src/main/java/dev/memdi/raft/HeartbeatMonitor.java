@@ -80,33 +80,30 @@ final class HeartbeatMonitor {
   private Behavior<Command> lead() {
     HeartbeatSchedule schedule = new HeartbeatSchedule(environment.raft());
     awaitHeartbeat(schedule);
-    return Behaviors.receiveMessage(command ->
-        switch (command) {
-          case HeartbeatDue due -> {
-            replicator.tell(new Replicator.Heartbeat());
-            schedule.afterHeartbeat();
+    return Behaviors.receiveMessage(command -> {
+      switch (command) {
+        case HeartbeatDue due -> {
+          replicator.tell(new Replicator.Heartbeat());
+          schedule.afterHeartbeat();
+          awaitHeartbeat(schedule);
+        }
+        case Busy busy -> {
+          if (schedule.busy()) {
             awaitHeartbeat(schedule);
-            yield Behaviors.same();
           }
-          case Busy busy -> {
-            if (schedule.busy()) {
-              awaitHeartbeat(schedule);
-            }
-            yield Behaviors.same();
+        }
+        case MemberMissing missing -> {
+          if (schedule.missesMember()) {
+            awaitHeartbeat(schedule);
           }
-          case MemberMissing missing -> {
-            if (schedule.missesMember()) {
-              awaitHeartbeat(schedule);
-            }
-            yield Behaviors.same();
-          }
-          case Follow follow -> follow();
-          case Lead lead -> Behaviors.same();
-          case LeaderHeard heard -> Behaviors.same();
-          case ConnectionLost lost -> Behaviors.same();
-          case LeaderAwaited late -> Behaviors.same();
-          case CheckSilence late -> Behaviors.same();
-        });
+        }
+        case Follow _ -> {
+          return follow();
+        }
+        case Lead _, LeaderHeard _, ConnectionLost _, LeaderAwaited _, CheckSilence _ -> {}
+      }
+      return Behaviors.same();
+    });
   }
 
   private void awaitHeartbeat(HeartbeatSchedule schedule) {
@@ -117,42 +114,37 @@ final class HeartbeatMonitor {
   private Behavior<Command> follow() {
     leader = Optional.empty();
     listen(drawn());
-    return Behaviors.receiveMessage(command ->
-        switch (command) {
-          case LeaderHeard heard -> {
-            long now = environment.clock().nanos();
-            leader = Optional.of(heard.leader());
-            lastPause = now - heardAt;
-            heardAt = now;
-            awaited = false;
-            yield Behaviors.same();
+    return Behaviors.receiveMessage(command -> {
+      switch (command) {
+        case LeaderHeard heard -> {
+          long now = environment.clock().nanos();
+          leader = Optional.of(heard.leader());
+          lastPause = now - heardAt;
+          heardAt = now;
+          awaited = false;
+        }
+        case LeaderAwaited waits -> {
+          if (!awaited && leaderRests()) {
+            awaited = true;
+            awaitCheck();
           }
-          case LeaderAwaited waits -> {
-            if (!awaited && leaderRests()) {
-              awaited = true;
-              awaitCheck();
-            }
-            yield Behaviors.same();
+        }
+        case CheckSilence check -> check();
+        case ConnectionLost lost -> {
+          if (leader.filter(id -> id.name().equals(lost.node().name())).isPresent()) {
+            elections.tell(new ElectionCoordinator.Suspect());
+            // messages that the leader sent before it died may still arrive and end the campaign:
+            // check again
+            listen(environment.raft().beatInterval().multipliedBy(2));
           }
-          case CheckSilence check -> {
-            check();
-            yield Behaviors.same();
-          }
-          case ConnectionLost lost -> {
-            if (leader.filter(id -> id.name().equals(lost.node().name())).isPresent()) {
-              elections.tell(new ElectionCoordinator.Suspect());
-              // messages that the leader sent before it died may still arrive and end the campaign:
-              // check again
-              listen(environment.raft().beatInterval().multipliedBy(2));
-            }
-            yield Behaviors.same();
-          }
-          case Lead lead -> lead();
-          case Follow again -> Behaviors.same();
-          case HeartbeatDue late -> Behaviors.same();
-          case Busy late -> Behaviors.same();
-          case MemberMissing late -> Behaviors.same();
-        });
+        }
+        case Lead _ -> {
+          return lead();
+        }
+        case Follow _, HeartbeatDue _, Busy _, MemberMissing _ -> {}
+      }
+      return Behaviors.same();
+    });
   }
 
   /**

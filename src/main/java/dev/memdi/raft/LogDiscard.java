@@ -1,6 +1,7 @@
 package dev.memdi.raft;
 
-import dev.memdi.api.Keyspaces;
+import static org.slf4j.event.Level.WARN;
+
 import dev.memdi.durable.DamagedLog;
 import dev.memdi.durable.DurableLog;
 import java.io.IOException;
@@ -53,15 +54,11 @@ final class LogDiscard {
       replica
           .findQuarantined()
           .ifPresent(place ->
-              replica
-                  .log()
-                  .warn(
-                      "{}: the damaged log is quarantined in {} until no replica needs it",
-                      Keyspaces.nameOf(replica.shard),
-                      place));
+              replica.log(
+                  WARN, "the damaged log is quarantined in {} until no replica needs it", place));
     } else {
       String why = DurableLog.reason(told.failure().get());
-      replica.log().warn("{}: can't discard the log yet: {}", Keyspaces.nameOf(replica.shard), why);
+      replica.log(WARN, "can't discard the log yet: {}", why);
     }
   }
 

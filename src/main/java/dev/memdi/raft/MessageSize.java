@@ -23,12 +23,8 @@ final class MessageSize {
         yield bytes;
       }
       case Message.SnapshotChunk chunk -> SMALL + chunk.bytes().length();
-      case Message.Offer offer -> SMALL;
-      case Message.ToLeader answer -> SMALL;
-      case Message.AskCatchUpIndex ask -> SMALL;
-      case Message.CatchUpIndex tell -> SMALL;
-      case Message.SaveClaim claim -> SMALL;
-      case Message.CampaignNow now -> SMALL;
+      case Message.Offer _, Message.ToLeader _, Message.AskCatchUpIndex _ -> SMALL;
+      case Message.CatchUpIndex _, Message.SaveClaim _, Message.CampaignNow _ -> SMALL;
     };
   }
 
@@ -57,9 +53,7 @@ final class MessageSize {
           all.context().bytes().length() + all.versions().stream().mapToInt(MessageSize::of).sum();
       case Result.Replied replied -> (int) SizeEstimate.of(replied);
       case Result.Missing missing -> 4;
-      case Result.Written written -> 12;
-      case Result.Deleted deleted -> 12;
-      case Result.Counted counted -> 12;
+      case Result.Written _, Result.Deleted _, Result.Counted _ -> 12;
       case Result.Failed failed -> SMALL;
     };
   }

@@ -2,8 +2,12 @@ package dev.memdi.raft;
 
 import static dev.memdi.raft.ReplicaContext.PAUSE;
 import static dev.memdi.raft.ReplicaContext.POLL_INTERVAL;
+import static org.slf4j.event.Level.ERROR;
+import static org.slf4j.event.Level.INFO;
+import static org.slf4j.event.Level.WARN;
 
 import dev.memdi.api.Keyspaces;
+import dev.memdi.cluster.actor.Actor;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.disk.RecoveryProgress;
@@ -22,8 +26,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Terminated;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
  * Reads a replica's log, and continues as a {@link BlankReplica} or an {@link ActiveReplica}. It
@@ -36,7 +38,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  *     │  └──────── after a pause ── the log failed ─────────────────────────┘
  * </pre>
  */
-final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
+final class RecoveringReplica extends Actor<ShardReplica.Command> {
 
   /** The state of a log, and the actor that loads its snapshot. */
   private record Loading(DurableState state, ActorRef<SnapshotLoader.Next> loader) {}
@@ -73,13 +75,11 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
 
   /** Restarts the replica. Unconfirmed changes may be lost, so its actors' state is void. */
   static Behavior<ShardReplica.Command> logFailed(ReplicaContext replica, Throwable cause) {
-    replica
-        .log()
-        .error(
-            "{}: the log can't be written: {}; trying again in {} s",
-            Keyspaces.nameOf(replica.shard),
-            DurableLog.reason(cause),
-            PAUSE.toSeconds());
+    replica.log(
+        ERROR,
+        "the log can't be written: {}; trying again in {} s",
+        DurableLog.reason(cause),
+        PAUSE.toSeconds());
     replica.environment.listener().suspended(replica.shard, cause);
     return pause(replica);
   }
@@ -90,13 +90,11 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
    */
   static Behavior<ShardReplica.Command> engineFailed(
       ReplicaContext replica, EngineException cause) {
-    replica
-        .log()
-        .error(
-            "{}: the storage engine {}: {}",
-            Keyspaces.nameOf(replica.shard),
-            cause.isDamage() ? "has found damage" : "has failed, and is tried again",
-            cause.getMessage());
+    replica.log(
+        ERROR,
+        "the storage engine {}: {}",
+        cause.isDamage() ? "has found damage" : "has failed, and is tried again",
+        cause.getMessage());
     replica.environment.listener().suspended(replica.shard, cause);
     RecoveringReplica recovering = pause(replica);
     recovering.storeDamaged = cause.isDamage();
@@ -142,12 +140,7 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
     if (removing) {
       return this; // reported twice
     }
-    replica
-        .log()
-        .error(
-            "{}: the log can't be read: {}",
-            Keyspaces.nameOf(replica.shard),
-            DurableLog.reason(cause));
+    replica.log(ERROR, "the log can't be read: {}", DurableLog.reason(cause));
     replica.environment.listener().suspended(replica.shard, cause);
     if (!DurableLog.isDamage(cause)) {
       return this; // the log stops, and another attempt follows
@@ -204,20 +197,15 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
   }
 
   @Override
-  public Receive<ShardReplica.Command> createReceive() {
-    return newReceiveBuilder()
-        .onAnyMessage(this::on)
-        .onSignal(Terminated.class, ended -> failed(DurableLog.causeOf(ended)))
-        .build();
-  }
-
-  private Behavior<ShardReplica.Command> failed(Throwable cause) {
+  protected Behavior<ShardReplica.Command> onTerminated(Terminated ended) {
+    Throwable cause = DurableLog.causeOf(ended);
     return EngineException.in(cause)
         .map(ofEngine -> engineFailed(replica, ofEngine))
         .orElseGet(() -> logFailed(replica, cause));
   }
 
-  private Behavior<ShardReplica.Command> on(ShardReplica.Command command) {
+  @Override
+  protected Behavior<ShardReplica.Command> on(ShardReplica.Command command) {
     return switch (command) {
       case ShardReplica.Recovered found -> found(found.found());
       case ShardReplica.Loaded loaded -> loaded(loaded);
@@ -277,9 +265,7 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
   }
 
   private Behavior<ShardReplica.Command> notKnown(Throwable why) {
-    replica
-        .log()
-        .warn("{}: trying again: {}", Keyspaces.nameOf(replica.shard), DurableLog.reason(why));
+    replica.log(WARN, "trying again: {}", DurableLog.reason(why));
     replica.tryAgainIn(PAUSE);
     return this;
   }
@@ -287,22 +273,16 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
   private Behavior<ShardReplica.Command> found(DurableLog.Recovered<DurableState> found) {
     DurableState state = found.state();
     if (rollingBack && replica.environment.rules().mayRollBackBootstrap(state)) {
-      replica
-          .log()
-          .warn(
-              "{}: rolling back its creation, because a majority of the initial voters holds"
-                  + " no data of it",
-              Keyspaces.nameOf(replica.shard));
+      replica.log(
+          WARN,
+          "rolling back its creation, because a majority of the initial voters holds"
+              + " no data of it");
       rollingBack = false;
       remove(false);
       return this;
     }
     if (state.created().isEmpty() && replacingDamaged) {
-      replica
-          .log()
-          .warn(
-              "{}: starts empty; the other replicas bring it up to date",
-              Keyspaces.nameOf(replica.shard));
+      replica.log(WARN, "starts empty; the other replicas bring it up to date");
       return discard(replica, log.orElseThrow());
     }
     if (state.created().isEmpty()) {
@@ -345,14 +325,12 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
       DurableState state, Optional<ShardSnapshot> snapshot) {
     DurableChange.Created created = state.created().orElseThrow();
     replica.environment.listener().recovered(replica.shard);
-    replica
-        .log()
-        .info(
-            "{}: recovered as {} in term {} with the log {}",
-            Keyspaces.nameOf(replica.shard),
-            created.self(),
-            state.term(),
-            state.log());
+    replica.log(
+        INFO,
+        "recovered as {} in term {} with the log {}",
+        created.self(),
+        state.term(),
+        state.log());
     return new ActiveReplica(
         replica, log, InitialState.recovered(replica.environment, state, created, snapshot));
   }

@@ -1,5 +1,8 @@
 package dev.memdi.raft;
 
+import static org.slf4j.event.Level.INFO;
+import static org.slf4j.event.Level.WARN;
+
 import dev.memdi.api.Changes;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspaces;
@@ -25,7 +28,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /** The state that all stages of a replica share and pass on. */
 final class ReplicaContext {
@@ -91,8 +94,9 @@ final class ReplicaContext {
     this.nextIdentity = environment.self().id();
   }
 
-  Logger log() {
-    return actor.getLog();
+  /** Logs a line about this shard. */
+  void log(Level level, String text, Object... values) {
+    actor.getLog().atLevel(level).log(Keyspaces.nameOf(shard) + ": " + text, values);
   }
 
   /** The name of this replica's log, if there are logs. */
@@ -175,14 +179,9 @@ final class ReplicaContext {
     String place = quarantinePlace.orElse("");
     if (told.failure().isPresent()) {
       String why = DurableLog.reason(told.failure().get());
-      log()
-          .warn("{}: can't delete the quarantined log {}: {}", Keyspaces.nameOf(shard), place, why);
+      log(WARN, "can't delete the quarantined log {}: {}", place, why);
     } else {
-      log()
-          .info(
-              "{}: deleted the quarantined log {}, which is not needed any more",
-              Keyspaces.nameOf(shard),
-              place);
+      log(INFO, "deleted the quarantined log {}, which is not needed any more", place);
       quarantinePlace = Optional.empty();
       environment.stores().ifPresent(stores -> stores.setQuarantined(false));
       deleteUnusedStores();

@@ -5,6 +5,7 @@ import dev.memdi.api.Burst;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.codec.NumberedRead;
+import dev.memdi.cluster.actor.Actor;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.journal.RetainedSegments;
@@ -32,17 +33,14 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.PostStop;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
  * Owns a replica's term, vote, log and commit index. {@link CoreDriver} passes each message to
  * {@link RaftCore}. Requests of edges wait in a {@link RequestBatcher} and become one step.
  */
-public final class Replicator extends AbstractBehavior<Replicator.Command> {
+public final class Replicator extends Actor<Replicator.Command> {
   public sealed interface Command {}
 
   /** A peer's message to the replica {@code to} in the shard with that lineage. */
@@ -199,8 +197,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
     this.lineage = initialState.initialVoters().lineage();
     this.actors = start.actors();
     this.runId = start.runId();
-    ActorRef<Command> self = context.getSelf();
-    Executor thread = task -> self.tell(new Resume(runId, task));
+    Executor thread = task -> tellSelf(new Resume(runId, task));
     this.plan =
         new MaintenancePlan(
             environment::cluster,
@@ -253,8 +250,8 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
       Executor thread) {
     return new LogWriter(
         ref,
-        getContext().messageAdapter(DurableLog.Reply.class, Logged::new),
-        RetainedSegments.by(logName, getContext().getSystem().classicSystem()),
+        context.messageAdapter(DurableLog.Reply.class, Logged::new),
+        RetainedSegments.by(logName, context.getSystem().classicSystem()),
         environment,
         shard,
         start.initialState(),
@@ -263,7 +260,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
   }
 
   private void runLater(Duration delay, Runnable task) {
-    var _ = getContext().scheduleOnce(delay, getContext().getSelf(), new Resume(runId, task));
+    var _ = context.scheduleOnce(delay, context.getSelf(), new Resume(runId, task));
   }
 
   private static Optional<Flusher> flusher(
@@ -296,19 +293,12 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
   }
 
   @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder()
-        .onAnyMessage(this::on)
-        .onSignal(
-            PostStop.class,
-            _ -> {
-              driver.releaseMemory();
-              return this;
-            })
-        .build();
+  protected void onStop() {
+    driver.releaseMemory();
   }
 
-  private Behavior<Command> on(Command command) {
+  @Override
+  protected Behavior<Command> on(Command command) {
     switch (command) {
       case FromPeer m -> receive(m);
       case Write m -> {
@@ -460,7 +450,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
     }
     if (m.message() instanceof Message.SnapshotChunk chunk
         && !SnapshotAssembler.isSound(chunk.bytes())) {
-      getContext()
+      context
           .getLog()
           .warn(
               "{}: dropped a damaged snapshot chunk from {}",

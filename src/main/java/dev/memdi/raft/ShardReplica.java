@@ -9,6 +9,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.Seats;
 import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.cluster.LeaderPreference;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.durable.DamagedLog;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.core.DurableState;
@@ -171,20 +172,17 @@ public final class ShardReplica {
       StoreFactory stores,
       DirectReads reads,
       Consumer<LeaderChange> edge) {
-    return Behaviors.withTimers(timers ->
-        Behaviors.setup(context -> {
-          context.setLoggerName(ShardReplica.class);
-          ReplicaContext replica =
-              new ReplicaContext(context, timers, environment, shard, stores, reads, edge);
-          if (!environment
-              .rules()
-              .mayHoldReplica(environment.settings().get().node().holdsData())) {
-            return withoutData(replica);
-          }
-          return environment.log().isPresent()
-              ? RecoveringReplica.begin(replica)
-              : new BlankReplica(replica, Optional.empty(), true);
-        }));
+    return TimedActor.setup((context, timers) -> {
+      context.setLoggerName(ShardReplica.class);
+      ReplicaContext replica =
+          new ReplicaContext(context, timers, environment, shard, stores, reads, edge);
+      if (!environment.rules().mayHoldReplica(environment.settings().get().node().holdsData())) {
+        return withoutData(replica);
+      }
+      return environment.log().isPresent()
+          ? RecoveringReplica.begin(replica)
+          : new BlankReplica(replica, Optional.empty(), true);
+    });
   }
 
   /** Takes part in no bootstrap, and accepts no invitation. */

@@ -3,6 +3,8 @@ package dev.memdi.raft;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
+import dev.memdi.cluster.actor.Actor;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.durable.journal.Pace;
 import dev.memdi.engine.EngineException;
@@ -15,11 +17,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.PostStop;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
@@ -36,7 +35,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  *     ◄─ Page(from, next) ───────────────────────────────────
  * </pre>
  */
-public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Command> {
+public final class SnapshotExporter extends Actor<SnapshotExporter.Command> {
   /** An edge that has requested nothing for this long is gone. */
   static final Duration IDLE = Duration.ofSeconds(30);
 
@@ -160,34 +159,25 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
       Duration longest,
       ActorRef<Store.Command> store,
       ActorRef<Reply> openedTo) {
-    return Behaviors.withTimers(timers ->
-        Behaviors.setup(context ->
-            new SnapshotExporter(
-                context, timers, sender, pageBytes, origin, longest, store, openedTo)));
+    return TimedActor.setup((context, timers) ->
+        new SnapshotExporter(context, timers, sender, pageBytes, origin, longest, store, openedTo));
   }
 
   @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder()
-        .onAnyMessage(this::on)
-        .onSignal(
-            PostStop.class,
-            _ -> {
-              snapshot.ifPresent(ShardSnapshot::release);
-              return this;
-            })
-        .build();
+  protected void onStop() {
+    snapshot.ifPresent(ShardSnapshot::release);
   }
 
-  private Behavior<Command> on(Command command) {
+  @Override
+  protected Behavior<Command> on(Command command) {
     switch (command) {
       case Captured(ShardSnapshot captured) -> {
         snapshot = Optional.of(captured); // only now may it end, or nobody would release this
         if (captured.delta().isEmpty()) {
-          getContext().unwatch(store); // a snapshot in the heap outlives its replica
+          context.unwatch(store); // a snapshot in the heap outlives its replica
         }
-        getContext().setReceiveTimeout(IDLE, new Over("no request for " + IDLE));
-        openedTo.tell(new Opened(captured.index(), getContext().getSelf()));
+        context.setReceiveTimeout(IDLE, new Over("no request for " + IDLE));
+        openedTo.tell(new Opened(captured.index(), context.getSelf()));
       }
       case Pull pull -> {
         return answer(pull.from(), pull.replyTo(), held -> tell(pull, held));
@@ -203,7 +193,7 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
         return Behaviors.stopped();
       }
       case Over(String why) -> {
-        getContext().getLog().info("released the snapshot for a backup: {}", why);
+        context.getLog().info("released the snapshot for a backup: {}", why);
         return Behaviors.stopped();
       }
     }
@@ -253,8 +243,7 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
   private void send(ActorRef<Reply> to, Reply answer, int bytes) {
     if (pace.pausesAfter(bytes)) {
       isPaused = true;
-      ActorRef<Command> self = getContext().getSelf();
-      pace.pause().thenRun(() -> self.tell(new Resume(() -> sender.send(to, answer, bytes))));
+      pace.pause().thenRun(() -> tellSelf(new Resume(() -> sender.send(to, answer, bytes))));
     } else {
       sender.send(to, answer, bytes);
     }

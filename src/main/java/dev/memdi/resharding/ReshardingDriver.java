@@ -12,6 +12,8 @@ import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.catalog.entry.KeyspaceShards;
 import dev.memdi.catalog.entry.ReshardingEntries;
+import dev.memdi.cluster.actor.Actor;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.ReshardingSettings;
@@ -35,10 +37,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
@@ -46,7 +45,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * but only the one on the catalog's leader drives. The others answer its surveys, and check the
  * commands that their nodes receive. Without work it has no timer.
  */
-public final class ReshardingDriver extends AbstractBehavior<ReshardingDriver.Command> {
+public final class ReshardingDriver extends Actor<ReshardingDriver.Command> {
   private static final Duration RESTART_DELAY = Duration.ofSeconds(5);
 
   public sealed interface Command {}
@@ -105,8 +104,7 @@ public final class ReshardingDriver extends AbstractBehavior<ReshardingDriver.Co
   }
 
   public static Behavior<Command> create(Parts parts) {
-    return Behaviors.withTimers(
-        timers -> Behaviors.setup(context -> new ReshardingDriver(context, timers, parts)));
+    return TimedActor.setup((context, timers) -> new ReshardingDriver(context, timers, parts));
   }
 
   /** Lets that driver check the commands of operators. */
@@ -119,22 +117,19 @@ public final class ReshardingDriver extends AbstractBehavior<ReshardingDriver.Co
   }
 
   @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder()
-        .onAnyMessage(command -> {
-          try {
-            on(command);
-          } catch (RuntimeException e) { // a restarted actor would lack the catalog and the view
-            getContext().getLog().error("the resharding driver failed, and starts again", e);
-            stopAllBut(List.of());
-            mailbox.schedule("restart", RESTART_DELAY, this::updateLoops);
-          }
-          return this;
-        })
-        .build();
+  protected Behavior<Command> on(Command command) {
+    try {
+      handle(command);
+    } catch (RuntimeException e) {
+      // a restarted actor would lack the catalog and the view
+      context.getLog().error("the resharding driver failed, and starts again", e);
+      stopAllBut(List.of());
+      mailbox.schedule("restart", RESTART_DELAY, this::updateLoops);
+    }
+    return this;
   }
 
-  private void on(Command command) {
+  private void handle(Command command) {
     switch (command) {
       case CatalogChanged changed -> {
         if (changed.catalog().generation() != catalog.generation()) {

@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
@@ -105,6 +106,7 @@ public final class BlockedClients {
 
   BlockedClients(
       ShardSession session,
+      ActorContext<Command> context,
       SessionCore core,
       LeaderSearch search,
       TimerScheduler<Command> timers,
@@ -114,8 +116,8 @@ public final class BlockedClients {
     this.core = core;
     this.search = search;
     this.timers = timers;
-    this.self = session.getContext().getSelf();
-    this.changesTo = session.getContext().messageAdapter(Changes.class, KeysChanged::new);
+    this.self = context.getSelf();
+    this.changesTo = context.messageAdapter(Changes.class, KeysChanged::new);
     CallsHost host = new CallsHost();
     this.calls = new WaitingCalls(host, core, clock, waiting);
     this.returns = new PopReturns(host);
@@ -269,7 +271,8 @@ public final class BlockedClients {
     pollsOfFirstShard.resend();
   }
 
-  private final class CallsHost implements WaitingCalls.Host, PopReturns.Host {
+  /** The services of the session. */
+  final class CallsHost implements PopReturns.Host {
     @Override
     public void write(Operation operation, Consumer<Outcome> whenDone) {
       Request request =
@@ -290,7 +293,7 @@ public final class BlockedClients {
       reportToAll(List.of(popped), Delivery.RECEIVED);
     }
 
-    @Override
+    /** Asks for the next change of a key. {@code shards} is null for a key of this session. */
     public void poll(@Nullable KeyShards shards, Key key, long from) {
       if (shards == null || shards.sessionOf(key).equals(self)) {
         polls.add(key, from, changesTo);
@@ -299,7 +302,6 @@ public final class BlockedClients {
       }
     }
 
-    @Override
     public void endPoll(@Nullable KeyShards shards, Key key) {
       if (shards == null || shards.sessionOf(key).equals(self)) {
         polls.remove(key);
@@ -308,22 +310,23 @@ public final class BlockedClients {
       }
     }
 
-    @Override
+    /**
+     * Schedules a call of {@link WaitingCalls#advance}, after which the session sends its pending
+     * requests.
+     */
     public void flushSoon() {
       session.flushSoon();
     }
 
-    @Override
     public void sendWaiting() {
       session.sendWaiting();
     }
 
-    @Override
+    /** Runs a task on the session's thread. It replaces an earlier one with that key. */
     public void schedule(Object key, Duration delay, Runnable task) {
       timers.startSingleTimer(key, new Due(task), delay);
     }
 
-    @Override
     public void unschedule(Object key) {
       timers.cancel(key);
     }

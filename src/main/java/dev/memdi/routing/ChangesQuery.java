@@ -3,6 +3,7 @@ package dev.memdi.routing;
 import dev.memdi.api.Changes;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.resharding.Continuation;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.memory.Reservation;
 import dev.memdi.raft.ShardReplica;
 import java.time.Duration;
@@ -10,11 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.PostStop;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A large page needs a reservation, like any large answer. If it must wait for that, the page is
  * dropped and read again, since one write wakes all watches at once.
  */
-final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
+final class ChangesQuery extends TimedActor<ChangesQuery.Command> {
   /** Longer than a store holds a long poll while nothing changes. */
   static final Duration REPLICA_TIMEOUT = Duration.ofSeconds(7);
 
@@ -55,7 +53,6 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
   private final ShardSession.Poll question;
   private final List<ActorRef<ShardReplica.Command>> replicas; // in the order of asking
   private final Optional<ActorRef<ShardReplica.Command>> leader;
-  private final TimerScheduler<Command> timers;
   private final ActorRef<Changes> answersTo;
   private final ClientMemory memory;
   private @Nullable Reservation space;
@@ -73,9 +70,8 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
       List<ActorRef<ShardReplica.Command>> replicas,
       Optional<ActorRef<ShardReplica.Command>> leader,
       ClientMemory memory) {
-    super(context);
+    super(context, timers);
     this.memory = memory;
-    this.timers = timers;
     this.shard = shard;
     this.question = question;
     this.replicas = replicas;
@@ -96,21 +92,12 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
       List<ActorRef<ShardReplica.Command>> replicas,
       Optional<ActorRef<ShardReplica.Command>> leader,
       ClientMemory memory) {
-    return Behaviors.withTimers(timers ->
-        Behaviors.setup(context ->
-            new ChangesQuery(context, timers, shard, question, replicas, leader, memory)
-                .askNext()));
+    return TimedActor.setup((context, timers) ->
+        new ChangesQuery(context, timers, shard, question, replicas, leader, memory).askNext());
   }
 
   @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder()
-        .onMessage(Command.class, this::on)
-        .onSignal(PostStop.class, _ -> stopped())
-        .build();
-  }
-
-  private Behavior<Command> on(Command command) {
+  protected Behavior<Command> on(Command command) {
     if (awaitsMemory && !(command instanceof Granted || command instanceof Cancel)) {
       return this;
     }
@@ -133,8 +120,7 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
   private Behavior<Command> found(Changes page) {
     long bytes = SizeEstimate.of(page);
     if (space == null && bytes > ClientMemory.SMALL) {
-      ActorRef<Command> self = getContext().getSelf();
-      space = memory.reserve(bytes, _ -> self.tell(new Granted()));
+      space = memory.reserve(bytes, _ -> tellSelf(new Granted()));
       awaitsMemory = space.bytes() == 0;
     }
     if (awaitsMemory) {
@@ -152,11 +138,11 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
     return askNext();
   }
 
-  private Behavior<Command> stopped() {
+  @Override
+  protected void onStop() {
     if (space != null) {
       memory.releaseAfterHandover(space);
     }
-    return this;
   }
 
   private Behavior<Command> notHere(Changes changes) {
@@ -197,13 +183,11 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
 
   /** A separate adapter for the first replica, since an answer does not name its sender. */
   private ActorRef<Changes> again() {
-    ActorRef<Command> self = getContext().getSelf();
-    return getContext()
-        .spawnAnonymous(
-            Behaviors.receiveMessage(changes -> {
-              self.tell(new FirstArrivedAgain(changes));
-              return Behaviors.stopped();
-            }));
+    return context.spawnAnonymous(
+        Behaviors.receiveMessage(changes -> {
+          tellSelf(new FirstArrivedAgain(changes));
+          return Behaviors.stopped();
+        }));
   }
 
   private Behavior<Command> over() {

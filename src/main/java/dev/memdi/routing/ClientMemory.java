@@ -1,5 +1,6 @@
 package dev.memdi.routing;
 
+import dev.memdi.cluster.actor.Extensions;
 import dev.memdi.config.Settings;
 import dev.memdi.memory.ChildAccount;
 import dev.memdi.memory.ConnectionAccounts;
@@ -28,12 +29,8 @@ public final class ClientMemory implements Extension {
   private static final Duration HANDOVER = Duration.ofMillis(50);
 
   private static final ExtensionId<ClientMemory> ID =
-      new ExtensionId<>() {
-        @Override
-        public ClientMemory createExtension(ActorSystem<?> system) {
-          return new ClientMemory(MemoryAccount.of(system), task -> afterHandover(system, task));
-        }
-      };
+      Extensions.id(system ->
+          new ClientMemory(MemoryAccount.of(system), task -> afterHandover(system, task)));
 
   private final MemoryAccount account;
   private final ChildAccount child;

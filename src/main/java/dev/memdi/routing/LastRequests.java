@@ -1,5 +1,6 @@
 package dev.memdi.routing;
 
+import dev.memdi.cluster.actor.Extensions;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -18,13 +19,7 @@ public final class LastRequests implements Extension {
   /** Also the time for an outcome to reach its client, or for a batch to send its next round. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-  private static final ExtensionId<LastRequests> ID =
-      new ExtensionId<>() {
-        @Override
-        public LastRequests createExtension(ActorSystem<?> system) {
-          return new LastRequests(system);
-        }
-      };
+  private static final ExtensionId<LastRequests> ID = Extensions.id(LastRequests::new);
 
   private final ActorSystem<?> system;
   private volatile Supplier<CompletionStage<Boolean>> finish =

@@ -1,5 +1,6 @@
 package dev.memdi.routing;
 
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.cluster.transport.Transfers;
 import dev.memdi.raft.LogPage;
 import dev.memdi.raft.ReplicaRefs;
@@ -28,29 +29,26 @@ final class LogQuery {
   private LogQuery() {}
 
   /** Ends with one call of the request's callback. */
-  static Behavior<Void> create(ShardSession.ReadLog read, ReplicaRefs refs, List<Peer> nodes) {
-    return Behaviors.<Command>withTimers(timers ->
-            Behaviors.setup(context -> {
-              ActorRef<LogPage> replyTo = context.messageAdapter(LogPage.class, Arrived::new);
-              var request =
-                  new Replicator.ReadLog(read.reader(), read.after(), read.maxBytes(), replyTo);
-              refs.replicator(nodes.getFirst()).tell(request);
-              timers.startTimerWithFixedDelay(Ask.class, new Ask(), AGAIN.dividedBy(3), AGAIN);
-              int[] attempts = {1};
-              return Behaviors.receiveMessage(command -> {
-                if (command instanceof Arrived(LogPage page)) {
-                  return end(read, page);
-                } else if (Transfers.of(context.getSystem()).bytesInFlight(replyTo) > 0) {
-                  attempts[0] = 1; // a large page is in transit
-                } else if (attempts[0]++ < MAX_ATTEMPTS) {
-                  nodes.forEach(node -> refs.replicator(node).tell(request));
-                } else {
-                  return end(read, LogPage.of(LogPage.Status.SILENT));
-                }
-                return Behaviors.same();
-              });
-            }))
-        .unsafeCast();
+  static Behavior<?> create(ShardSession.ReadLog read, ReplicaRefs refs, List<Peer> nodes) {
+    return TimedActor.<Command>setup((context, timers) -> {
+      ActorRef<LogPage> replyTo = context.messageAdapter(LogPage.class, Arrived::new);
+      var request = new Replicator.ReadLog(read.reader(), read.after(), read.maxBytes(), replyTo);
+      refs.replicator(nodes.getFirst()).tell(request);
+      timers.startTimerWithFixedDelay(Ask.class, new Ask(), AGAIN.dividedBy(3), AGAIN);
+      int[] attempts = {1};
+      return Behaviors.receiveMessage(command -> {
+        if (command instanceof Arrived(LogPage page)) {
+          return end(read, page);
+        } else if (Transfers.of(context.getSystem()).bytesInFlight(replyTo) > 0) {
+          attempts[0] = 1; // a large page is in transit
+        } else if (attempts[0]++ < MAX_ATTEMPTS) {
+          nodes.forEach(node -> refs.replicator(node).tell(request));
+        } else {
+          return end(read, LogPage.of(LogPage.Status.SILENT));
+        }
+        return Behaviors.same();
+      });
+    });
   }
 
   private static Behavior<Command> end(ShardSession.ReadLog read, LogPage page) {

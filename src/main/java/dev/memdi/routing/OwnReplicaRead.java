@@ -5,12 +5,13 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.codec.NumberedRead;
+import dev.memdi.cluster.actor.Actor;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.memory.Reservation;
 import dev.memdi.raft.Replicator;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Sends one read to the replica on this node. Unlike a pending request of the session, it is never
  * retried, so it can't reach another node after the replica has moved away.
  */
-final class OwnReplicaRead {
+final class OwnReplicaRead extends Actor<OwnReplicaRead.Command> {
   private static final Outcome LATE =
       new Outcome.Refused(new Refusal.Unavailable("the replica on this node did not answer"));
 
@@ -31,7 +32,6 @@ final class OwnReplicaRead {
 
   private record TimeUp() implements Command {}
 
-  private final ActorContext<Command> context;
   private final ShardSession.ReadOwnReplica question;
   private final ActorRef<Replicator.Command> replicator;
   private final ClientMemory memory;
@@ -42,7 +42,7 @@ final class OwnReplicaRead {
       ShardSession.ReadOwnReplica question,
       ActorRef<Replicator.Command> replicator,
       ClientMemory memory) {
-    this.context = context;
+    super(context);
     this.question = question;
     this.replicator = replicator;
     this.memory = memory;
@@ -52,16 +52,12 @@ final class OwnReplicaRead {
       ShardSession.ReadOwnReplica question,
       ActorRef<Replicator.Command> replicator,
       ClientMemory memory) {
-    return Behaviors.withTimers(timers ->
-        Behaviors.setup(context -> {
-          timers.startSingleTimer(new TimeUp(), question.timeout());
-          OwnReplicaRead read = new OwnReplicaRead(context, question, replicator, memory);
-          read.ask();
-          return Behaviors.receive(Command.class)
-              .onAnyMessage(read::on)
-              .onSignal(PostStop.class, _ -> read.release())
-              .build();
-        }));
+    return TimedActor.setup((context, timers) -> {
+      timers.startSingleTimer(new TimeUp(), question.timeout());
+      OwnReplicaRead read = new OwnReplicaRead(context, question, replicator, memory);
+      read.ask();
+      return read;
+    });
   }
 
   private void ask() {
@@ -70,13 +66,14 @@ final class OwnReplicaRead {
     replicator.tell(new Replicator.ReadHere(new Replicator.ReadLocal(List.of(read), replyTo)));
   }
 
-  private Behavior<Command> on(Command command) {
+  @Override
+  protected Behavior<Command> on(Command command) {
     return switch (command) {
-      case Answered(Answers all) when all.answers().isEmpty() -> Behaviors.same(); // only progress
+      case Answered(Answers all) when all.answers().isEmpty() -> this; // only progress
       case Answered(Answers all) -> answered(all.answers().getFirst().outcome());
       case Granted() -> {
         ask();
-        yield Behaviors.same();
+        yield this;
       }
       case TimeUp() -> answered(LATE);
     };
@@ -86,20 +83,19 @@ final class OwnReplicaRead {
   private Behavior<Command> answered(Outcome outcome) {
     long bytes = SizeEstimate.of(outcome);
     if (space == null && bytes > ClientMemory.SMALL) {
-      ActorRef<Command> self = context.getSelf();
-      space = memory.reserve(bytes, _ -> self.tell(new Granted()));
+      space = memory.reserve(bytes, _ -> tellSelf(new Granted()));
       if (space.bytes() == 0) {
-        return Behaviors.same();
+        return this;
       }
     }
     question.whenDone().accept(outcome);
     return Behaviors.stopped();
   }
 
-  private Behavior<Command> release() {
+  @Override
+  protected void onStop() {
     if (space != null) {
       memory.release(space);
     }
-    return Behaviors.same();
   }
 }

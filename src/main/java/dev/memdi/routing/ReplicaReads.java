@@ -12,6 +12,8 @@ import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.codec.NumberedRead;
 import dev.memdi.api.resharding.Retirement;
+import dev.memdi.cluster.actor.Actor;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.memory.Reservation;
 import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.raft.Replicator;
@@ -22,17 +24,16 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a key from several replicas at once, until enough have answered or time is up. */
-public final class ReplicaReads {
+public final class ReplicaReads extends Actor<ReplicaReads.Command> {
   /** The answer for a retired shard, whose voters no longer hold the key. */
   public static final Copies NO_VOTERS = new Copies(0, List.of());
 
-  private sealed interface Command {}
+  sealed interface Command {}
 
   private record Read(Copies.Copy copy) implements Command {}
 
@@ -49,7 +50,6 @@ public final class ReplicaReads {
 
   private record Has(Answers answers) implements Reply {}
 
-  private final ActorContext<Command> context;
   private final ShardSession.ReadReplicas question;
   private final ReplicaRefs refs;
   private final List<Peer> voters;
@@ -64,7 +64,7 @@ public final class ReplicaReads {
       ReplicaRefs refs,
       List<Peer> peers,
       ClientMemory memory) {
-    this.context = context;
+    super(context);
     this.question = question;
     this.refs = refs;
     this.voters =
@@ -73,19 +73,14 @@ public final class ReplicaReads {
   }
 
   /** Asks those of {@code peers} that are voters. */
-  static Behavior<Void> create(
+  static Behavior<Command> create(
       ShardSession.ReadReplicas question, ReplicaRefs refs, List<Peer> peers, ClientMemory memory) {
-    return Behaviors.<Command>withTimers(timers ->
-            Behaviors.setup(context -> {
-              timers.startSingleTimer(new TimeUp(), question.timeout());
-              ReplicaReads reads = new ReplicaReads(context, question, refs, peers, memory);
-              reads.ask();
-              return Behaviors.receive(Command.class)
-                  .onAnyMessage(reads::on)
-                  .onSignal(PostStop.class, _ -> reads.release())
-                  .build();
-            }))
-        .unsafeCast();
+    return TimedActor.setup((context, timers) -> {
+      timers.startSingleTimer(new TimeUp(), question.timeout());
+      ReplicaReads reads = new ReplicaReads(context, question, refs, peers, memory);
+      reads.ask();
+      return reads;
+    });
   }
 
   private void ask() {
@@ -94,7 +89,8 @@ public final class ReplicaReads {
     }
   }
 
-  private Behavior<Command> on(Command command) {
+  @Override
+  protected Behavior<Command> on(Command command) {
     switch (command) {
       case Read(Copies.Copy copy) when !isPaid(copy) -> hasDropped = true;
       case Read(Copies.Copy copy) -> {
@@ -116,7 +112,7 @@ public final class ReplicaReads {
         return end(NO_VOTERS);
       }
     }
-    return Behaviors.same();
+    return this;
   }
 
   /** A large copy needs a reservation for all. If that must wait, they are read again. */
@@ -126,8 +122,7 @@ public final class ReplicaReads {
       return true;
     }
     if (space == null) {
-      ActorRef<Command> self = context.getSelf();
-      space = memory.reserve(bytes * voters.size(), _ -> self.tell(new Granted()));
+      space = memory.reserve(bytes * voters.size(), _ -> tellSelf(new Granted()));
     }
     return space.bytes() > 0;
   }
@@ -137,28 +132,26 @@ public final class ReplicaReads {
     return Behaviors.stopped();
   }
 
-  private Behavior<Command> release() {
+  @Override
+  protected void onStop() {
     if (space != null) {
       memory.release(space);
     }
-    return Behaviors.same();
   }
 
   /**
    * Reads the key from one replica, whether it leads or not. It asks for the replica's revision
    * first, which dates the absence of a key. A replica without data causes no reply.
    */
-  private static Behavior<Void> readOne(
+  private static Behavior<Reply> readOne(
       ReplicaRefs refs, Peer peer, Key key, ActorRef<Command> replyTo) {
-    return Behaviors.<Reply>setup(
-            context -> {
-              ActorRef<Changes> present = context.messageAdapter(Changes.class, IsAt::new);
-              refs.replica(peer).tell(new ShardReplica.ReadChanges(key.bytes(), 0, present));
-              return Behaviors.receive(Reply.class)
-                  .onMessage(IsAt.class, at -> at(context, refs, peer, key, at.present(), replyTo))
-                  .build();
-            })
-        .unsafeCast();
+    return Behaviors.setup(context -> {
+      ActorRef<Changes> present = context.messageAdapter(Changes.class, IsAt::new);
+      refs.replica(peer).tell(new ShardReplica.ReadChanges(key.bytes(), 0, present));
+      return Behaviors.receive(Reply.class)
+          .onMessage(IsAt.class, at -> at(context, refs, peer, key, at.present(), replyTo))
+          .build();
+    });
   }
 
   private static Behavior<Reply> at(

@@ -3,6 +3,7 @@ package dev.memdi.routing;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Refusal;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.raft.Replicator;
 import dev.memdi.raft.ShardReplica;
@@ -31,32 +32,27 @@ final class RevisionRaise {
 
   private RevisionRaise() {}
 
-  static Behavior<Void> create(ShardSession.Raise raise, ReplicaRefs refs, List<Peer> nodes) {
+  static Behavior<?> create(ShardSession.Raise raise, ReplicaRefs refs, List<Peer> nodes) {
     long floor = raise.floor().index();
     Refusal late = new Refusal.Unavailable("no leader has raised the revisions of a shard in time");
-    return Behaviors.<Command>withTimers(timers ->
-            Behaviors.setup(context -> {
-              ActorRef<Changes> present = context.messageAdapter(Changes.class, IsAt::new);
-              timers.startTimerWithFixedDelay(Ask.class, new Ask(), Duration.ZERO, AGAIN);
-              timers.startSingleTimer(new TimeUp(), raise.timeout());
-              return Behaviors.receiveMessage(command ->
-                  switch (command) {
-                    case Ask _ -> {
-                      for (Peer node : nodes) {
-                        refs.replicator(node).tell(new Replicator.SkipTo(floor));
-                        refs.replica(node)
-                            .tell(new ShardReplica.ReadChanges(Bytes.EMPTY, 0, present));
-                      }
-                      yield Behaviors.same();
-                    }
-                    case IsAt at ->
-                        at.present().next() > floor
-                            ? end(raise, Optional.empty())
-                            : Behaviors.same();
-                    case TimeUp _ -> end(raise, Optional.of(late));
-                  });
-            }))
-        .unsafeCast();
+    return TimedActor.<Command>setup((context, timers) -> {
+      ActorRef<Changes> present = context.messageAdapter(Changes.class, IsAt::new);
+      timers.startTimerWithFixedDelay(Ask.class, new Ask(), Duration.ZERO, AGAIN);
+      timers.startSingleTimer(new TimeUp(), raise.timeout());
+      return Behaviors.receiveMessage(command ->
+          switch (command) {
+            case Ask _ -> {
+              for (Peer node : nodes) {
+                refs.replicator(node).tell(new Replicator.SkipTo(floor));
+                refs.replica(node).tell(new ShardReplica.ReadChanges(Bytes.EMPTY, 0, present));
+              }
+              yield Behaviors.same();
+            }
+            case IsAt at ->
+                at.present().next() > floor ? end(raise, Optional.empty()) : Behaviors.same();
+            case TimeUp _ -> end(raise, Optional.of(late));
+          });
+    });
   }
 
   private static Behavior<Command> end(ShardSession.Raise raise, Optional<Refusal> refusal) {

@@ -63,7 +63,12 @@ public final class ShardRouter extends OneGenerationRouter {
   private final Optional<PartMemory> partMemory;
   private final OpenDownloads downloads = new OpenDownloads();
 
-  private ShardRouter(
+  /**
+   * @param sessions one for each shard of the keyspace, in order
+   * @param reads direct access to the tables on this node, in the same order
+   * @param answerBytes the largest answer to a read
+   */
+  public ShardRouter(
       Keyspace keyspace,
       List<ActorRef<ShardSession.Command>> sessions,
       List<DirectReads> reads,
@@ -80,24 +85,6 @@ public final class ShardRouter extends OneGenerationRouter {
     this.limits = limits;
     this.coordinators = new ExecRouting(sessions.size(), this::send);
     this.kills = new ScriptKills(peers, keyspace.name());
-  }
-
-  /**
-   * Creates the router of a keyspace.
-   *
-   * @param sessions one for each shard of the keyspace, in order
-   * @param reads direct access to the tables on this node, in the same order
-   * @param answerBytes the largest answer to a read
-   */
-  public static ShardRouter ofShards(
-      Keyspace keyspace,
-      List<ActorRef<ShardSession.Command>> sessions,
-      List<DirectReads> reads,
-      long answerBytes,
-      ClusterLimits limits,
-      Peers peers,
-      Optional<PartMemory> partMemory) {
-    return new ShardRouter(keyspace, sessions, reads, answerBytes, limits, peers, partMemory);
   }
 
   /** A router of a keyspace with one shard. */

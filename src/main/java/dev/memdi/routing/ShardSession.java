@@ -16,6 +16,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.NumberedRead;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.config.Settings;
 import dev.memdi.raft.LeaderChange;
@@ -36,11 +37,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.PostStop;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
@@ -52,7 +50,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * #sendWaiting} sends all waiting writes to the leader as one {@link Replicator.Write}. The
  * leader's {@link Answers} complete it.
  */
-public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
+public final class ShardSession extends TimedActor<ShardSession.Command> {
   public sealed interface Command
       permits Submit,
           ReadOwnReplica,
@@ -160,7 +158,6 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   private final Peer self;
   private final int shard;
   private final Clock clock;
-  private final TimerScheduler<Command> timers;
   private final ReplicaRefs refs;
   private final MessageSender sender;
   private final SessionCore core;
@@ -187,15 +184,13 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       MessageSender sender,
       Latencies latencies,
       LongAdder waiting) {
-    super(context);
-    this.timers = timers;
+    super(context, timers);
     this.self = self;
     this.shard = shard;
     this.clock = clock;
     this.refs = new ReplicaRefs(context.getSystem(), shard);
     this.sender = sender;
     this.search = new LeaderSearch(self);
-    ActorRef<Command> session = context.getSelf();
     Settings settings = live.get();
     this.memory = ClientMemory.of(context.getSystem(), settings);
     this.core =
@@ -206,11 +201,11 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
             settings.raft().batchBytes(),
             latencies,
             memory,
-            sequence -> session.tell(new Granted(sequence)));
+            sequence -> tellSelf(new Granted(sequence)));
     this.backlog = new Backlog(core, memory.account(), clock);
     this.answersTo = context.messageAdapter(Answers.class, Answered::new);
     this.rejectionsTo = context.messageAdapter(RejectedBurst.class, Rejected::new);
-    this.blocked = new BlockedClients(this, core, search, timers, clock, waiting);
+    this.blocked = new BlockedClients(this, context, core, search, timers, clock, waiting);
   }
 
   /**
@@ -226,26 +221,17 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       MessageSender sender,
       Latencies latencies,
       LongAdder waiting) {
-    return Behaviors.withTimers(timers ->
-        Behaviors.setup(context ->
-            new ShardSession(
-                context, timers, self, shard, clock, live, sender, latencies, waiting)));
+    return TimedActor.setup((context, timers) ->
+        new ShardSession(context, timers, self, shard, clock, live, sender, latencies, waiting));
   }
 
   @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder()
-        .onAnyMessage(this::on)
-        .onSignal(
-            PostStop.class,
-            _ -> {
-              core.stopped();
-              return this;
-            })
-        .build();
+  protected void onStop() {
+    core.stopped();
   }
 
-  private Behavior<Command> on(Command command) {
+  @Override
+  protected Behavior<Command> on(Command command) {
     switch (command) {
       case Submit(Submission submission) -> submit(submission);
       case BlockedClients.Event event -> blocked.on(event);
@@ -269,11 +255,11 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       case ViewChanged changed -> viewChanged(changed.view());
       case Assigned assigned -> search.assignedTo(assigned.nodes());
       case ReadOwnReplica read -> readOwnReplica(read);
-      case Poll poll -> getContext().spawn(changesQuery(poll), POLL_NAME + ++polls);
+      case Poll poll -> context.spawn(changesQuery(poll), POLL_NAME + ++polls);
       case OpenSnapshot open ->
           spawn(SnapshotDownload.create(shard, refs, search.possibleLeaders(), open.whenDone()));
       case ResumeSnapshots(Result opened, var whenOpen, _) ->
-          whenOpen.accept(SnapshotDownload.resumeAll(getContext(), shard, refs, opened));
+          whenOpen.accept(SnapshotDownload.resumeAll(context, shard, refs, opened));
       case ReadReplicas read ->
           spawn(ReplicaReads.create(read, refs, search.possibleLeaders(), memory));
       case Raise raise -> spawn(RevisionRaise.create(raise, refs, search.possibleLeaders()));
@@ -318,7 +304,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     if (!flushing) {
       flushing = true;
       // queued behind the rest of the mailbox, so that all of it becomes one burst
-      getContext().getSelf().tell(new Flush());
+      context.getSelf().tell(new Flush());
     }
     if (!ticking) {
       ticking = true;
@@ -460,7 +446,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
 
   /** Work that takes several messages runs in an actor of its own. */
   private void spawn(Behavior<?> work) {
-    getContext().spawnAnonymous(work);
+    context.spawnAnonymous(work);
   }
 
   private Behavior<?> changesQuery(Poll poll) {
@@ -473,7 +459,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   }
 
   private Behavior<Command> end(Refusal refusal) {
-    getContext().getChildren().stream()
+    context.getChildren().stream()
         .filter(child -> child.path().name().startsWith(POLL_NAME))
         .forEach(query -> query.<Object>unsafeUpcast().tell(new ChangesQuery.Cancel()));
     backlog.refuseAll(refusal);

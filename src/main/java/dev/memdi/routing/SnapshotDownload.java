@@ -6,6 +6,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.ControlRequest;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.cluster.transport.Transfers;
 import dev.memdi.raft.RejectedBurst;
 import dev.memdi.raft.ReplicaRefs;
@@ -25,10 +26,8 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * pages on demand. It stops when the snapshot is closed, or after {@link #IDLE} without demand. The
  * snapshots of a keyspace are read in turn, so demand for one of them keeps all of them open.
  */
-final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> {
+final class SnapshotDownload extends TimedActor<SnapshotDownload.Command> {
   /** Interval between retries of an unanswered request. */
   static final Duration RETRY = Duration.ofMillis(500);
 
@@ -110,7 +109,6 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
   private final int shard;
   private final ReplicaRefs refs;
   private final Deque<Peer> candidates = new ArrayDeque<>();
-  private final TimerScheduler<Command> timers;
   private final ActorRef<SnapshotExporter.Reply> repliesTo;
   private final ActorRef<RejectedBurst> rejectionsTo;
   private final Demand demand;
@@ -130,10 +128,9 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
       ReplicaRefs refs,
       Demand demand,
       AtomicLong progress) {
-    super(context);
+    super(context, timers);
     this.shard = shard;
     this.refs = refs;
-    this.timers = timers;
     this.demand = demand;
     this.progress = progress;
     this.repliesTo = context.messageAdapter(SnapshotExporter.Reply.class, Reply::new);
@@ -146,10 +143,9 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
    */
   static Behavior<Command> create(
       int shard, ReplicaRefs refs, List<Peer> candidates, Consumer<ShardCopy.Opening> whenDone) {
-    return Behaviors.withTimers(timers ->
-        Behaviors.setup(context ->
-            new SnapshotDownload(context, timers, shard, refs, new Demand(), new AtomicLong())
-                .open(candidates, whenDone)));
+    return TimedActor.setup((context, timers) ->
+        new SnapshotDownload(context, timers, shard, refs, new Demand(), new AtomicLong())
+            .open(candidates, whenDone));
   }
 
   private Behavior<Command> open(List<Peer> leaders, Consumer<ShardCopy.Opening> whenDone) {
@@ -172,10 +168,9 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
       int shard = firstShard + copies.size();
       Demand demand = new Demand();
       Behavior<Command> download =
-          Behaviors.withTimers(timers ->
-              Behaviors.setup(context ->
-                  new SnapshotDownload(context, timers, shard, refs, demand, progress)
-                      .resume(exporter)));
+          TimedActor.setup((context, timers) ->
+              new SnapshotDownload(context, timers, shard, refs, demand, progress)
+                  .resume(exporter));
       copies.add(new Handle(revision, exporter, demand, parent.spawnAnonymous(download)));
     }
     return copies;
@@ -194,15 +189,11 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
   }
 
   private ActorRefResolver resolver() {
-    return ActorRefResolver.get(getContext().getSystem());
+    return ActorRefResolver.get(context.getSystem());
   }
 
   @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).build();
-  }
-
-  private Behavior<Command> on(Command command) {
+  protected Behavior<Command> on(Command command) {
     return switch (command) {
       case Reply(SnapshotExporter.Opened opened) -> opened(opened);
       case Reply(SnapshotExporter.Page piece) -> arrived(piece);
@@ -218,7 +209,7 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
         yield this;
       }
       case Retry() -> {
-        if (Transfers.of(getContext().getSystem()).bytesInFlight(repliesTo) > 0) {
+        if (Transfers.of(context.getSystem()).bytesInFlight(repliesTo) > 0) {
           attempts = 0; // a large page is in transit
         }
         if (++attempts >= MAX_ATTEMPTS) {
@@ -289,7 +280,7 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
     reader = Optional.of(opened.reader());
     awaitDemand();
     String exporter = resolver().toSerializationFormat(opened.reader());
-    Handle handle = new Handle(opened.revision(), exporter, demand, getContext().getSelf());
+    Handle handle = new Handle(opened.revision(), exporter, demand, context.getSelf());
     opening.get().accept(new ShardCopy.Opening.Opened(handle));
     opening = Optional.empty();
     return this;

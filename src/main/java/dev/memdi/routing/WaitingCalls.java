@@ -41,23 +41,6 @@ import org.jspecify.annotations.Nullable;
  * ScriptedKeys} go to a coordinator too.
  */
 final class WaitingCalls {
-  /** The services of the session. */
-  interface Host {
-    /** Schedules a call of {@link #advance}, after which the session sends its pending requests. */
-    void flushSoon();
-
-    void sendWaiting();
-
-    /** Asks for the next change of a key. {@code shards} is null for a key of this session. */
-    void poll(@Nullable KeyShards shards, Key key, long from);
-
-    void endPoll(@Nullable KeyShards shards, Key key);
-
-    /** Runs a task on the session's thread. It replaces an earlier one with that key. */
-    void schedule(Object key, Duration delay, Runnable task);
-
-    void unschedule(Object key);
-  }
 
   private static final class Waiter {
     final BlockingCall call;
@@ -115,7 +98,7 @@ final class WaitingCalls {
   private static final int MAX_IN_FLIGHT = 1024;
   private static final int MAX_MOVES = 8;
 
-  private final Host host;
+  private final BlockedClients.CallsHost host;
   private final SessionCore core;
   private final Clock clock;
   private final LongAdder waiting;
@@ -128,7 +111,7 @@ final class WaitingCalls {
   /**
    * @param waiting counts the calls that have found nothing
    */
-  WaitingCalls(Host host, SessionCore core, Clock clock, LongAdder waiting) {
+  WaitingCalls(BlockedClients.CallsHost host, SessionCore core, Clock clock, LongAdder waiting) {
     this.host = host;
     this.core = core;
     this.clock = clock;

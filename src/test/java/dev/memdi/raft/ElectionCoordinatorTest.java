@@ -66,7 +66,9 @@ class ElectionCoordinatorTest {
   private final ActorRef<ElectionCoordinator.Command> coordinator =
       KIT.spawn(
           ElectionCoordinator.create(
-              environment(), SELF, 7, new ReplicaRefs(KIT.system(), 0), replicator.getRef()));
+              environment(),
+              new ReplicaRefs(KIT.system(), 0),
+              new ElectionCoordinator.Start(SELF, 7, replicator.getRef())));
 
   @AfterAll
   static void shutDown() {

@@ -80,7 +80,7 @@ class ShardRouterTest {
             Ack.QUORUM,
             Consistency.LINEARIZABLE);
     router =
-        ShardRouter.ofShards(
+        new ShardRouter(
             keyspace,
             sessions.stream().map(TestInbox::getRef).toList(),
             reads,

@@ -5,6 +5,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.catalog.entry.CatalogCodec;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.UserEntries;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.config.UserFeed;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.Behavior;
@@ -24,17 +25,16 @@ final class BorrowedUsers {
 
   static Behavior<GenerationMessage.Answer> create(
       CatalogStatusQuery.Context around, UserFeed feed) {
-    return Behaviors.withTimers(timers ->
-        Behaviors.setup(context -> {
-          timers.startSingleTimer(OVER, LASTS);
-          for (ClusterView.Node node : around.reached()) {
-            around
-                .nodes()
-                .apply(node.address())
-                .tell(new GenerationMessage.ReadCache(context.getSelf()));
-          }
-          return collecting(ClusterCatalog.NONE, feed);
-        }));
+    return TimedActor.setup((context, timers) -> {
+      timers.startSingleTimer(OVER, LASTS);
+      for (ClusterView.Node node : around.reached()) {
+        around
+            .nodes()
+            .apply(node.address())
+            .tell(new GenerationMessage.ReadCache(context.getSelf()));
+      }
+      return collecting(ClusterCatalog.NONE, feed);
+    });
   }
 
   private static Behavior<GenerationMessage.Answer> collecting(

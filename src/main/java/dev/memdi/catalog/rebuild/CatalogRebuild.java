@@ -9,6 +9,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.catalog.entry.CatalogCodec;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspace;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.Router;
 import java.io.IOException;
@@ -23,10 +24,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
@@ -41,7 +40,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  *   <li>follow: this node caches the new catalog.
  * </ol>
  */
-final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
+final class CatalogRebuild extends TimedActor<CatalogRebuild.Command> {
   sealed interface Command {}
 
   /** This node's replica of a generation has started. */
@@ -78,7 +77,6 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration PAUSE = Duration.ofMillis(200);
 
-  private final TimerScheduler<Command> timers;
   private final CatalogStatusQuery.Context around;
   private final Consumer<Verdict> whenDone;
   private final ActorRef<GenerationMessage.Answer> answers;
@@ -95,28 +93,22 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
       TimerScheduler<Command> timers,
       CatalogStatusQuery.Context around,
       Consumer<Verdict> whenDone) {
-    super(context);
-    this.timers = timers;
+    super(context, timers);
     this.around = around;
     this.whenDone = whenDone;
     this.answers = context.messageAdapter(GenerationMessage.Answer.class, Answered::new);
     begin(Phase.QUERY);
-    ActorRef<Command> self = context.getSelf();
     context.spawnAnonymous(
-        CatalogStatusQuery.create(around, findings -> self.tell(new Queried(findings))));
+        CatalogStatusQuery.create(around, findings -> tellSelf(new Queried(findings))));
   }
 
   static Behavior<Command> create(CatalogStatusQuery.Context around, Consumer<Verdict> whenDone) {
-    return Behaviors.withTimers(timers ->
-        Behaviors.setup(context -> new CatalogRebuild(context, timers, around, whenDone)));
+    return TimedActor.setup(
+        (context, timers) -> new CatalogRebuild(context, timers, around, whenDone));
   }
 
   @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).build();
-  }
-
-  private Behavior<Command> on(Command command) {
+  protected Behavior<Command> on(Command command) {
     return switch (command) {
       case Queried(CatalogStatusQuery.Findings findings) -> queried(findings);
       case Answered(GenerationMessage.State answer) -> {
@@ -262,12 +254,11 @@ final class CatalogRebuild extends AbstractBehavior<CatalogRebuild.Command> {
   }
 
   private Behavior<Command> write() {
-    ActorRef<Command> self = getContext().getSelf();
     router
         .orElseThrow()
         .submit(
             ClusterCatalog.request(writes.getFirst(), WRITE_TIMEOUT),
-            outcome -> self.tell(new Written(outcome)));
+            outcome -> tellSelf(new Written(outcome)));
     return this;
   }
 

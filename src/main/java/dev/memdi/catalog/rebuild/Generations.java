@@ -9,6 +9,7 @@ import dev.memdi.catalog.entry.CatalogCodec;
 import dev.memdi.catalog.entry.CatalogFile;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspace;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.config.UserFeed;
@@ -21,10 +22,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
@@ -36,7 +34,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * notify the rest, until each has confirmed it. Waits for the disk, so it needs a thread that may
  * block.
  */
-public final class Generations extends AbstractBehavior<Generations.Command> {
+public final class Generations extends TimedActor<Generations.Command> {
   /** The actor's name on each node. */
   public static final String NAME = "catalog-generation";
 
@@ -97,7 +95,6 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
       Optional<CatalogFile> file,
       Consumer<PersistedGeneration> valid) {}
 
-  private final TimerScheduler<Command> timers;
   private final Parts parts;
   private final ActorRef<GenerationMessage.Answer> replies;
   private final ActorLocator locator;
@@ -118,8 +115,7 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
       Parts parts,
       PersistedGeneration persisted,
       ClusterCatalog cached) {
-    super(context);
-    this.timers = timers;
+    super(context, timers);
     this.parts = parts;
     this.file = new GenerationFile(parts.file(), persisted);
     this.cached = cached;
@@ -135,16 +131,12 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
    */
   public static Behavior<Command> create(
       Parts parts, PersistedGeneration persisted, ClusterCatalog cached) {
-    return Behaviors.withTimers(timers ->
-        Behaviors.setup(context -> new Generations(context, timers, parts, persisted, cached)));
+    return TimedActor.setup(
+        (context, timers) -> new Generations(context, timers, parts, persisted, cached));
   }
 
   @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).build();
-  }
-
-  private Behavior<Command> on(Command command) {
+  protected Behavior<Command> on(Command command) {
     switch (command) {
       case GenerationMessage.Question question -> answer(question);
       case Answered(GenerationMessage.State other) -> {
@@ -181,10 +173,9 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
       case FindUsers find -> findUsers(find);
       case Started started -> started(started);
       case GetState(Consumer<CatalogState> whenDone) ->
-          getContext()
-              .spawnAnonymous(
-                  CatalogStatusQuery.create(
-                      queryContext(), findings -> whenDone.accept(findings.state())));
+          context.spawnAnonymous(
+              CatalogStatusQuery.create(
+                  queryContext(), findings -> whenDone.accept(findings.state())));
       case Rebuild(Consumer<Verdict> whenDone) -> rebuild(whenDone);
       case RebuildOver _ -> rebuild = Optional.empty();
     }
@@ -194,7 +185,7 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
   private void findUsers(FindUsers find) {
     if (find.feed().users().isEmpty()) {
       if (queryContext().reached().size() > 1) {
-        getContext().spawnAnonymous(BorrowedUsers.create(queryContext(), find.feed()));
+        context.spawnAnonymous(BorrowedUsers.create(queryContext(), find.feed()));
       }
       timers.startSingleTimer(FindUsers.class, find, USERS_PAUSE);
     }
@@ -302,8 +293,8 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
       return;
     }
     ActorRef<CatalogRebuild.Command> actor =
-        getContext().spawnAnonymous(CatalogRebuild.create(queryContext(), whenDone));
-    getContext().watchWith(actor, new RebuildOver());
+        context.spawnAnonymous(CatalogRebuild.create(queryContext(), whenDone));
+    context.watchWith(actor, new RebuildOver());
     rebuild = Optional.of(actor);
   }
 

@@ -4,6 +4,7 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Findings;
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.cluster.transport.ActorLocator;
 import java.io.IOException;
 import java.time.Duration;
@@ -18,10 +19,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
@@ -29,7 +28,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * cluster. It exchanges handshakes with the other nodes, lets {@link Admission} decide, and shows
  * the result through the {@link AdmissionStatus} and in the views that it passes on.
  */
-public final class AdmissionController extends AbstractBehavior<Object> {
+public final class AdmissionController extends TimedActor<Object> {
   private static final String NAME = "memdi-gatekeeper";
   private static final Duration ROUND = Duration.ofMillis(250);
 
@@ -79,7 +78,6 @@ public final class AdmissionController extends AbstractBehavior<Object> {
       Consumer<String> down,
       Findings findings) {}
 
-  private final TimerScheduler<Object> timers;
   private final Clock clock;
   private final long begun;
   private final Actions actions;
@@ -101,9 +99,8 @@ public final class AdmissionController extends AbstractBehavior<Object> {
       Clock clock,
       AdmissionRules rules,
       Actions actions) {
-    super(context);
+    super(context, timers);
     context.setLoggerName(AdmissionController.class); // a timer would set a wrong name
-    this.timers = timers;
     this.clock = clock;
     this.begun = clock.nanos();
     this.actions = actions;
@@ -141,9 +138,8 @@ public final class AdmissionController extends AbstractBehavior<Object> {
   public static ActorRef<Command> start(
       ActorSystem<?> system, Node node, Clock clock, AdmissionRules rules, Actions actions) {
     Behavior<Object> behavior =
-        Behaviors.setup(context ->
-            Behaviors.withTimers(
-                timers -> new AdmissionController(context, timers, node, clock, rules, actions)));
+        TimedActor.setup((context, timers) ->
+            new AdmissionController(context, timers, node, clock, rules, actions));
     ActorRef<Object> actor = system.systemActorOf(behavior, NAME, Props.empty());
     AdmissionStatus.of(system).close(actor::tell, !node.clusterName().isEmpty());
     actor.tell(new NextRound());
@@ -164,11 +160,12 @@ public final class AdmissionController extends AbstractBehavior<Object> {
   }
 
   @Override
-  public Receive<Object> createReceive() {
-    return newReceiveBuilder()
-        .onMessage(Command.class, this::on)
-        .onMessage(String.class, this::hear)
-        .build();
+  protected Behavior<Object> on(Object message) {
+    return switch (message) {
+      case Command command -> handle(command);
+      case String text -> hear(text);
+      default -> Behaviors.unhandled();
+    };
   }
 
   private Behavior<Object> hear(String text) {
@@ -183,7 +180,7 @@ public final class AdmissionController extends AbstractBehavior<Object> {
     return this;
   }
 
-  private Behavior<Object> on(Command command) {
+  private Behavior<Object> handle(Command command) {
     switch (command) {
       case ViewChanged(ClusterView view) -> peers.viewChanged(view);
       case Wrote _ -> admission.wrote();

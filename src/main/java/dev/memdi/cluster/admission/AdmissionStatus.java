@@ -1,5 +1,6 @@
 package dev.memdi.cluster.admission;
 
+import dev.memdi.cluster.actor.Extensions;
 import dev.memdi.config.Address;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,13 +19,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
  * allowed. Thread-safe.
  */
 public final class AdmissionStatus implements Extension {
-  private static final ExtensionId<AdmissionStatus> ID =
-      new ExtensionId<>() {
-        @Override
-        public AdmissionStatus createExtension(ActorSystem<?> system) {
-          return new AdmissionStatus();
-        }
-      };
+  private static final ExtensionId<AdmissionStatus> ID = Extensions.id(_ -> new AdmissionStatus());
 
   /**
    * @param trust by address

@@ -3,6 +3,7 @@ package dev.memdi.cluster.discovery;
 import dev.memdi.api.Clock;
 import dev.memdi.cluster.PekkoMembership;
 import dev.memdi.cluster.StartupGrace;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.cluster.discovery.ClusterSearch.Round;
 import dev.memdi.cluster.discovery.Formation.Answer;
@@ -16,10 +17,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.slf4j.Logger;
@@ -29,7 +28,7 @@ import org.slf4j.Logger;
  * decides. Afterwards it continues to report this node, and to answer other nodes that look for a
  * cluster.
  */
-public final class Discovery extends AbstractBehavior<Discovery.Command> {
+public final class Discovery extends TimedActor<Discovery.Command> {
   /** The name of this actor. */
   public static final String NAME = "memdi-discovery";
 
@@ -64,7 +63,6 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
   private final ClusterSearch search;
   private final ActorLocator actors;
   private final AdmissionStatus admission;
-  private final TimerScheduler<Command> timers;
   private final long begun;
   private final Map<String, String> problems = new TreeMap<>(); // of the sources that don't answer
   private Duration nextReport = FIRST_REPORT;
@@ -84,7 +82,7 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
       boolean othersLost,
       boolean holdsData,
       ClusterMemory memory) {
-    super(context);
+    super(context, timers);
     this.holdsData = holdsData;
     context.setLoggerName(Discovery.class); // a timer would set a wrong name
     this.clock = clock;
@@ -94,14 +92,12 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
     this.probe = new MembershipProbe(context, _ -> {});
     this.self = membership.self();
     this.source = source;
-    var me = context.getSelf();
     this.reader =
         context.spawn(
-            MemoryReader.create(memory, former -> me.tell(new Remembers(former))), "memory");
+            MemoryReader.create(memory, former -> tellSelf(new Remembers(former))), "memory");
     this.search = new ClusterSearch(new Formation(self, expect, STEADY, othersLost));
     this.actors = new ActorLocator(context.getSystem());
     this.admission = AdmissionStatus.of(context.getSystem());
-    this.timers = timers;
   }
 
   /**
@@ -120,21 +116,18 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
       boolean othersLost,
       boolean holdsData,
       ClusterMemory memory) {
-    return Behaviors.setup(context ->
-        Behaviors.withTimers(timers ->
-            new Discovery(context, timers, clock, source, expect, othersLost, holdsData, memory)
-                .start()));
+    return TimedActor.setup((context, timers) ->
+        new Discovery(context, timers, clock, source, expect, othersLost, holdsData, memory)
+            .start());
   }
 
   private Behavior<Command> start() {
-    var me = getContext().getSelf();
-    getContext()
-        .spawn(
-            Behaviors.<String>receiveMessage(text -> {
-              me.tell(new Received(text));
-              return Behaviors.same();
-            }),
-            PEERS);
+    context.spawn(
+        Behaviors.<String>receiveMessage(text -> {
+          tellSelf(new Received(text));
+          return Behaviors.same();
+        }),
+        PEERS);
     askSource();
     timers.startTimerWithFixedDelay(new AskSource(), NodeRegistry.SEARCHING_REPORTS_EVERY);
     timers.startTimerWithFixedDelay(new NextRound(), ROUND);
@@ -142,11 +135,7 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
   }
 
   @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).build();
-  }
-
-  private Behavior<Command> on(Command command) {
+  protected Behavior<Command> on(Command command) {
     switch (command) {
       case AskSource due -> askSource();
       case NextRound due -> {
@@ -168,8 +157,7 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
   }
 
   private void askSource() {
-    var me = getContext().getSelf();
-    source.ask(self, clusterName(), answer -> me.tell(new Named(answer)));
+    source.ask(self, clusterName(), answer -> tellSelf(new Named(answer)));
   }
 
   private void hear(NodeSource.Answer answer) {
@@ -212,9 +200,7 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
     }
     before.ifPresent(_ -> log().info("{} answers again", answer.source()));
     List<Address> members =
-        ClusterNodes.of(getContext().getSystem()).stream()
-            .map(NodeRegistry.Entry::address)
-            .toList();
+        ClusterNodes.of(context.getSystem()).stream().map(NodeRegistry.Entry::address).toList();
     foreignNodes
         .report(answer.nodes().stream().filter(node -> !members.contains(node)).toList(), waited())
         .ifPresent(log()::warn);
@@ -237,7 +223,7 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
   }
 
   private void send(Address node, PeerMessage message) {
-    String path = getContext().getSelf().path().toStringWithoutAddress() + "/" + PEERS;
+    String path = context.getSelf().path().toStringWithoutAddress() + "/" + PEERS;
     actors.<String>actorAt(node.toString(), path).tell(message.text());
   }
 
@@ -274,7 +260,7 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
                   + " second cluster may form after an outage");
     }
     timers.cancel(new NextRound());
-    getContext().stop(reader);
+    context.stop(reader);
     if (source.needsReports()) {
       timers.startTimerWithFixedDelay(new AskSource(), NodeRegistry.MEMBER_REPORTS_EVERY);
     } else {
@@ -315,6 +301,6 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
   }
 
   private Logger log() {
-    return getContext().getLog();
+    return context.getLog();
   }
 }

@@ -3,6 +3,8 @@ package dev.memdi.cluster.discovery;
 import dev.memdi.api.Clock;
 import dev.memdi.cluster.PekkoMembership;
 import dev.memdi.cluster.StartupGrace;
+import dev.memdi.cluster.actor.Actor;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.cluster.transport.ProbeConnection;
 import dev.memdi.config.Address;
@@ -12,11 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.typed.Cluster;
 
@@ -28,7 +28,7 @@ import org.apache.pekko.cluster.typed.Cluster;
  * reports that it is in none, or when nothing has listened at any of them for some seconds. {@link
  * Bootstrap} decides when it must wait longer.
  */
-public final class Joining extends AbstractBehavior<Joining.Command> {
+public final class Joining extends Actor<Joining.Command> {
   public sealed interface Command {}
 
   private record Tick() implements Command {}
@@ -87,14 +87,13 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
     this.expect = expect;
     this.report = new SeedReport(self, this.configured);
     this.asked = this.configured;
-    var me = context.getSelf();
-    this.question = new MembershipProbe(context, answer -> me.tell(new Answered(answer)));
+    this.question = new MembershipProbe(context, answer -> tellSelf(new Answered(answer)));
     this.bootstrap = bootstrap(this.configured);
   }
 
   private Optional<Bootstrap> bootstrap(List<Address> seeds) {
     Duration patience =
-        getContext().getSystem().settings().config().getDuration("pekko.cluster.seed-node-timeout");
+        context.getSystem().settings().config().getDuration("pekko.cluster.seed-node-timeout");
     return seeds.indexOf(self) == 0
         ? Optional.of(new Bootstrap(self, seeds, expect, patience))
         : Optional.empty();
@@ -124,8 +123,8 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
    * @param expect the number of nodes that are needed to serve
    */
   public static Behavior<Command> create(Clock clock, List<Address> seeds, int expect) {
-    return Behaviors.setup(context ->
-        Behaviors.withTimers(timers -> new Joining(context, clock, seeds, expect).start(timers)));
+    return TimedActor.setup(
+        (context, timers) -> new Joining(context, clock, seeds, expect).start(timers));
   }
 
   private Behavior<Command> start(TimerScheduler<Command> timers) {
@@ -135,33 +134,23 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
   }
 
   @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).build();
-  }
-
-  private Behavior<Command> on(Command command) {
-    return switch (command) {
-      case Tick due -> tick();
-      case Probed probed -> {
-        if (probed.round() == round) {
-          hear(probed);
-        }
-        yield this;
+  protected Behavior<Command> on(Command command) {
+    switch (command) {
+      case Tick _ -> {
+        return tick();
       }
-      case Answered(MembershipProbe.Answer answer) -> {
-        if (report.seeds().contains(answer.node())) {
-          hear(answer);
-        }
-        yield this;
-      }
-    };
+      case Probed probed when probed.round() == round -> hear(probed);
+      case Answered(var answer) when report.seeds().contains(answer.node()) -> hear(answer);
+      case Probed _, Answered _ -> {} // outdated
+    }
+    return this;
   }
 
   private Behavior<Command> tick() {
     Duration waited = waited();
     if (!member && membership.isMember()) {
       member = true;
-      getContext().getLog().info("joined the cluster after {} ms", waited.toMillis());
+      context.getLog().info("joined the cluster after {} ms", waited.toMillis());
     }
     boolean hasOthers = cluster.state().members().size() > 1;
     if (member && (hasOthers || report.others().isEmpty())) {
@@ -233,15 +222,14 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
         waited().compareTo(nextReport) < 0
             && nextRound.plus(TICK_INTERVAL).compareTo(nextReport) >= 0;
     int current = round;
-    var me = getContext().getSelf();
     for (Address seed : report.others()) {
       if (!member && (bootstrap.isPresent() || precedesReport)) {
         question.ask(seed);
       }
       Adapter.actorOf(
-          getContext(),
+          context,
           ProbeConnection.probe(
-              seed, PROBE_TIMEOUT, event -> me.tell(new Probed(current, seed, event))));
+              seed, PROBE_TIMEOUT, event -> tellSelf(new Probed(current, seed, event))));
     }
   }
 
@@ -268,7 +256,7 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
     }
     if (waited.compareTo(nextReport) >= 0) {
       boolean lacksSeeds = !member && bootstrap.filter(b -> b.lacksSeeds(answers)).isPresent();
-      getContext()
+      context
           .getLog()
           .atLevel(StartupGrace.level(waited))
           .log(

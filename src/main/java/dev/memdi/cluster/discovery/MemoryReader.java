@@ -1,5 +1,6 @@
 package dev.memdi.cluster.discovery;
 
+import dev.memdi.cluster.actor.TimedActor;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
@@ -22,29 +23,28 @@ final class MemoryReader {
    * @param receiver told after each attempt, by this actor
    */
   static Behavior<Object> create(ClusterMemory memory, Consumer<FormerCluster> receiver) {
-    return Behaviors.withTimers(timers ->
-        Behaviors.setup(context -> {
-          var self = context.getSelf();
+    return TimedActor.setup((context, timers) -> {
+      var self = context.getSelf();
+      memory.read(self::tell);
+      return Behaviors.receiveMessage(message -> {
+        if (!(message instanceof ClusterMemory.Answer answer)) {
           memory.read(self::tell);
-          return Behaviors.receiveMessage(message -> {
-            if (!(message instanceof ClusterMemory.Answer answer)) {
-              memory.read(self::tell);
-              return Behaviors.same();
-            }
-            receiver.accept(answer.former());
-            if (answer.problem().isEmpty()) {
-              return Behaviors.stopped();
-            }
-            context
-                .getLog()
-                .warn(
-                    "this node's log of the catalog can't be read, so the node does not count when"
-                        + " its cluster starts again: {}; trying again in {} s",
-                    answer.problem().get(),
-                    PAUSE.toSeconds());
-            timers.startSingleTimer(new Again(), PAUSE);
-            return Behaviors.same();
-          });
-        }));
+          return Behaviors.same();
+        }
+        receiver.accept(answer.former());
+        if (answer.problem().isEmpty()) {
+          return Behaviors.stopped();
+        }
+        context
+            .getLog()
+            .warn(
+                "this node's log of the catalog can't be read, so the node does not count when"
+                    + " its cluster starts again: {}; trying again in {} s",
+                answer.problem().get(),
+                PAUSE.toSeconds());
+        timers.startSingleTimer(new Again(), PAUSE);
+        return Behaviors.same();
+      });
+    });
   }
 }

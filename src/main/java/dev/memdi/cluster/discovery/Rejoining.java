@@ -4,6 +4,7 @@ import dev.memdi.api.Finding;
 import dev.memdi.api.Findings;
 import dev.memdi.cluster.Merging;
 import dev.memdi.cluster.PekkoMembership;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.cluster.admission.Handshake;
 import dev.memdi.cluster.admission.Outsiders;
@@ -15,7 +16,6 @@ import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
@@ -24,7 +24,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * when a node was cut off during such a restart. {@link RejoinPlan} decides. It sleeps while there
  * are no {@link Outsiders}.
  */
-public final class Rejoining {
+public final class Rejoining extends TimedActor<Rejoining.Command> {
   public sealed interface Command {}
 
   private record Changed(Outsiders outsiders) implements Command {}
@@ -38,8 +38,6 @@ public final class Rejoining {
   /** An outsider that does not answer has probably ended. */
   private static final Duration WITHOUT_ANSWERS = Duration.ofSeconds(5);
 
-  private final ActorContext<Command> context;
-  private final TimerScheduler<Command> timers;
   private final PekkoMembership membership;
   private final MembershipProbe probe;
   private final RejoinPlan plan;
@@ -56,27 +54,24 @@ public final class Rejoining {
       ActorRef<Merging.With> merging,
       boolean holdsData,
       Findings health) {
-    this.context = context;
+    super(context, timers);
     context.setLoggerName(Rejoining.class); // a timer would set a wrong name
-    this.timers = timers;
     this.merging = merging;
     this.membership = new PekkoMembership(context.getSystem());
     this.plan = new RejoinPlan(membership.self(), holdsData);
     health.watch(() -> findings);
-    ActorRef<Command> self = context.getSelf();
-    this.probe = new MembershipProbe(context, answer -> self.tell(new Answered(answer)));
-    AdmissionStatus.of(context.getSystem()).watchOutsiders(now -> self.tell(new Changed(now)));
+    this.probe = new MembershipProbe(context, answer -> tellSelf(new Answered(answer)));
+    AdmissionStatus.of(context.getSystem()).watchOutsiders(now -> tellSelf(new Changed(now)));
   }
 
   public static Behavior<Command> create(
       ActorRef<Merging.With> merging, boolean holdsData, Findings findings) {
-    return Behaviors.setup(context ->
-        Behaviors.withTimers(timers ->
-            Behaviors.receiveMessage(
-                new Rejoining(context, timers, merging, holdsData, findings)::on)));
+    return TimedActor.setup(
+        (context, timers) -> new Rejoining(context, timers, merging, holdsData, findings));
   }
 
-  private Behavior<Command> on(Command command) {
+  @Override
+  protected Behavior<Command> on(Command command) {
     switch (command) {
       case Changed(Outsiders now) -> {
         boolean wasSlow = silentRounds >= RejoinPlan.OVERDUE;
@@ -89,7 +84,7 @@ public final class Rejoining {
       case Answered(MembershipProbe.Answer answer) -> answers.put(answer.node(), answer.isMember());
       case Round _ -> round();
     }
-    return Behaviors.same();
+    return this;
   }
 
   private void round() {

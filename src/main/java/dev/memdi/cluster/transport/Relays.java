@@ -1,5 +1,6 @@
 package dev.memdi.cluster.transport;
 
+import dev.memdi.cluster.actor.Extensions;
 import dev.memdi.cluster.transport.LargeMessageReceiver.LargeMessage;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,13 +20,7 @@ import scala.runtime.BoxedUnit;
  * actor has to know of a broken link. A message passes one relay at most. Thread-safe.
  */
 public final class Relays implements Extension {
-  private static final ExtensionId<Relays> ID =
-      new ExtensionId<>() {
-        @Override
-        public Relays createExtension(ActorSystem<?> system) {
-          return new Relays(system);
-        }
-      };
+  private static final ExtensionId<Relays> ID = Extensions.id(Relays::new);
 
   /**
    * A node that forwards messages.

@@ -1,5 +1,6 @@
 package dev.memdi.cluster.transport;
 
+import dev.memdi.cluster.actor.Extensions;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Reservation;
 import dev.memdi.memory.Use;
@@ -21,13 +22,7 @@ import org.jspecify.annotations.Nullable;
  * resend no message whose original is in flight. Thread-safe.
  */
 public final class Transfers implements Extension {
-  private static final ExtensionId<Transfers> ID =
-      new ExtensionId<>() {
-        @Override
-        public Transfers createExtension(ActorSystem<?> system) {
-          return new Transfers(system);
-        }
-      };
+  private static final ExtensionId<Transfers> ID = Extensions.id(Transfers::new);
 
   private final ActorSystem<?> system;
   private final Map<ActorPath, Long> bytesByReceiver = new ConcurrentHashMap<>();

@@ -11,16 +11,8 @@ import java.util.concurrent.CompletionStage;
  * content, never a part. File systems may keep a new name and lose the content, so the content is
  * synced first.
  */
-public final class SmallFile {
+public record SmallFile(Disk disk, String name) {
   private static final String DRAFT = ".new";
-
-  private final Disk disk;
-  private final String name;
-
-  public SmallFile(Disk disk, String name) {
-    this.disk = disk;
-    this.name = name;
-  }
 
   /** The content; empty if there is no such file. */
   public byte[] read() throws IOException {

@@ -12,14 +12,7 @@ import org.apache.pekko.serialization.Serializers;
 import scala.jdk.javaapi.OptionConverters;
 
 /** Converts between Pekko's snapshots and the contents of the files, with Pekko's serialization. */
-final class SnapshotCodec {
-  private final Serialization serialization;
-  private final Stamps stamps;
-
-  SnapshotCodec(Serialization serialization, Stamps stamps) {
-    this.serialization = serialization;
-    this.stamps = stamps;
-  }
+record SnapshotCodec(Serialization serialization, Stamps stamps) {
 
   SnapshotHeader.WithHead encode(SnapshotMetadata metadata, Object snapshot) {
     Object head = snapshot instanceof Chunked chunked ? chunked.head() : snapshot;

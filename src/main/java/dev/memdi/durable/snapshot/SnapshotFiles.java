@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Lists the finished snapshots on a disk. */
-final class SnapshotFiles {
+record SnapshotFiles(Disk disk) {
 
   /** Selects snapshots of a persistence id; all bounds are inclusive. */
   record Range(long minSequenceNr, long maxSequenceNr, long minTimestamp, long maxTimestamp) {
@@ -26,16 +26,6 @@ final class SnapshotFiles {
           && name.timestamp() >= minTimestamp
           && name.timestamp() <= maxTimestamp;
     }
-  }
-
-  private final Disk disk;
-
-  SnapshotFiles(Disk disk) {
-    this.disk = disk;
-  }
-
-  Disk disk() {
-    return disk;
   }
 
   /** Deletes unfinished files; not to be called while a snapshot is being written. */

@@ -1,5 +1,6 @@
 package dev.memdi.leaderless.log;
 
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.durable.DamagedLog;
 import dev.memdi.durable.DurableLog;
@@ -12,10 +13,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
 import org.apache.pekko.actor.typed.Terminated;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
@@ -23,7 +22,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * then. A damaged log is quarantined and replaced by an empty one, and the other nodes send the
  * data. If they may have lacked some, the quarantined log stays until an operator deletes it.
  */
-public final class LogOpener extends AbstractBehavior<Object> {
+public final class LogOpener extends TimedActor<Object> {
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private record TryAgain() {}
@@ -36,7 +35,6 @@ public final class LogOpener extends AbstractBehavior<Object> {
 
   private final PartitionStorage storage;
   private final ActorRef<PartitionLogMessage> partition;
-  private final TimerScheduler<Object> timers;
   private Optional<ActorRef<DurableLog.Command<PartitionEvent>>> log = Optional.empty();
   private Optional<DurableLog.Recovered<StoredPartition>> found = Optional.empty();
   private boolean removing;
@@ -50,17 +48,15 @@ public final class LogOpener extends AbstractBehavior<Object> {
       PartitionStorage storage,
       ActorRef<PartitionLogMessage> partition,
       boolean storeDamaged) {
-    super(context);
+    super(context, timers);
     this.storeDamaged = storeDamaged;
     this.storage = storage;
     this.partition = partition;
-    this.timers = timers;
     AdmissionStatus admission = AdmissionStatus.of(context.getSystem());
     if (admission.isOpen()) {
       open();
     } else {
-      ActorRef<Object> self = context.getSelf();
-      admission.whenOpen(() -> self.tell(new TryAgain()));
+      admission.whenOpen(() -> tellSelf(new TryAgain()));
     }
   }
 
@@ -69,27 +65,24 @@ public final class LogOpener extends AbstractBehavior<Object> {
    */
   public static Behavior<Object> create(
       PartitionStorage storage, ActorRef<PartitionLogMessage> partition, boolean storeDamaged) {
-    return Behaviors.withTimers(timers ->
-        Behaviors.setup(
-            context -> new LogOpener(context, timers, storage, partition, storeDamaged)));
+    return TimedActor.setup(
+        (context, timers) -> new LogOpener(context, timers, storage, partition, storeDamaged));
   }
 
   @Override
-  public Receive<Object> createReceive() {
-    return newReceiveBuilder()
-        .onMessage(TryAgain.class, again -> open())
-        .onMessage(CheckQuarantine.class, look -> reportQuarantine())
-        .onMessage(DurableLog.Recovered.class, this::recovered)
-        .onMessage(DurableLog.Unreadable.class, unreadable -> unreadable(unreadable.cause()))
-        .onMessage(DurableLog.Done.class, marked -> marked())
-        .onMessage(DurableLog.Discarded.class, this::givenUp)
-        .onMessage(
-            DamagedLog.Replaced.class,
-            begun -> begun.failure().isPresent() ? failed(begun.failure().get()) : opened())
-        .onMessage(UpToDate.class, now -> upToDate())
-        .onMessage(DamagedLog.Disposed.class, this::disposed)
-        .onSignal(Terminated.class, this::terminated)
-        .build();
+  protected Behavior<Object> on(Object message) {
+    return switch (message) {
+      case TryAgain _ -> open();
+      case CheckQuarantine _ -> reportQuarantine();
+      case DurableLog.Recovered<?> recovered -> recovered(recovered);
+      case DurableLog.Unreadable(Throwable cause) -> unreadable(cause);
+      case DurableLog.Done _ -> marked();
+      case DurableLog.Discarded result -> givenUp(result);
+      case DamagedLog.Replaced(var failure) -> failure.map(this::failed).orElseGet(this::opened);
+      case UpToDate _ -> upToDate();
+      case DamagedLog.Disposed result -> disposed(result);
+      default -> Behaviors.unhandled();
+    };
   }
 
   private Behavior<Object> open() {
@@ -105,21 +98,20 @@ public final class LogOpener extends AbstractBehavior<Object> {
       return failed(e);
     }
     ActorRef<DurableLog.Command<PartitionEvent>> started =
-        getContext()
-            .spawnAnonymous(
-                DurableLog.create(
-                    storage.name(),
-                    storage.plugins(),
-                    StoredPartition.FOLD,
-                    getContext().getSelf().narrow(),
-                    getContext().getSelf().narrow()));
-    getContext().watch(started);
+        context.spawnAnonymous(
+            DurableLog.create(
+                storage.name(),
+                storage.plugins(),
+                StoredPartition.FOLD,
+                context.getSelf().narrow(),
+                context.getSelf().narrow()));
+    context.watch(started);
     log = Optional.of(started);
     return this;
   }
 
   private boolean isBeingGivenUp() throws IOException {
-    return DamagedLog.isBeingDiscarded(getContext().getSystem(), storage.name(), storage.plugins());
+    return DamagedLog.isBeingDiscarded(context.getSystem(), storage.name(), storage.plugins());
   }
 
   /**
@@ -134,7 +126,7 @@ public final class LogOpener extends AbstractBehavior<Object> {
     log.orElseThrow()
         .tell(
             new DurableLog.Append<>(
-                List.of(new PartitionEvent.Forced(first)), 0, getContext().getSelf().narrow()));
+                List.of(new PartitionEvent.Forced(first)), 0, context.getSelf().narrow()));
     return this;
   }
 
@@ -145,10 +137,8 @@ public final class LogOpener extends AbstractBehavior<Object> {
   private Behavior<Object> marked() {
     try {
       if (isBeingGivenUp()) {
-        getContext()
-            .spawnAnonymous(
-                DamagedLog.markReplaced(
-                    storage.name(), storage.plugins(), getContext().getSelf().narrow()));
+        context.spawnAnonymous(
+            DamagedLog.markReplaced(storage.name(), storage.plugins(), context.getSelf().narrow()));
         return this;
       }
     } catch (IOException e) {
@@ -188,24 +178,23 @@ public final class LogOpener extends AbstractBehavior<Object> {
     if (removing) {
       return this; // reported twice
     }
-    getContext()
+    context
         .getLog()
         .error("{}: the log can't be read: {}", storage.name(), DurableLog.reason(cause));
     if (DurableLog.isDamage(cause)) {
       mayDispose = quarantine().isEmpty();
       return giveUp();
     }
-    log.ifPresent(getContext()::stop); // another attempt follows
+    log.ifPresent(context::stop); // another attempt follows
     return this;
   }
 
   private Behavior<Object> giveUp() {
     removing = true;
     stopLog();
-    getContext()
-        .spawnAnonymous(
-            DurableLog.quarantineBesideEarlier(
-                storage.name(), storage.plugins(), getContext().getSelf().narrow()));
+    context.spawnAnonymous(
+        DurableLog.quarantineBesideEarlier(
+            storage.name(), storage.plugins(), context.getSelf().narrow()));
     return this;
   }
 
@@ -216,7 +205,7 @@ public final class LogOpener extends AbstractBehavior<Object> {
     }
     removed = true;
     storeDamaged = false;
-    getContext()
+    context
         .getLog()
         .warn(
             "{}: the damaged log is quarantined in {}, or beside it with a number. It stays there"
@@ -227,15 +216,13 @@ public final class LogOpener extends AbstractBehavior<Object> {
   }
 
   private Optional<String> quarantine() {
-    return DamagedLog.place(getContext().getSystem(), storage.name(), storage.plugins());
+    return DamagedLog.place(context.getSystem(), storage.name(), storage.plugins());
   }
 
   private Behavior<Object> upToDate() {
     if (mayDispose && quarantine().isPresent()) {
-      getContext()
-          .spawnAnonymous(
-              DamagedLog.dispose(
-                  storage.name(), storage.plugins(), getContext().getSelf().narrow()));
+      context.spawnAnonymous(
+          DamagedLog.dispose(storage.name(), storage.plugins(), context.getSelf().narrow()));
     }
     return this;
   }
@@ -244,7 +231,7 @@ public final class LogOpener extends AbstractBehavior<Object> {
     result
         .failure()
         .ifPresent(cause ->
-            getContext()
+            context
                 .getLog()
                 .warn(
                     "{}: can't delete the quarantined log: {}",
@@ -253,7 +240,8 @@ public final class LogOpener extends AbstractBehavior<Object> {
     return this;
   }
 
-  private Behavior<Object> terminated(Terminated ended) {
+  @Override
+  protected Behavior<Object> onTerminated(Terminated ended) {
     partition.tell(new PartitionLogMessage.Lost());
     return failed(
         ended instanceof ChildFailed child
@@ -263,7 +251,7 @@ public final class LogOpener extends AbstractBehavior<Object> {
 
   private Behavior<Object> failed(Throwable cause) {
     storage.health().failed(DurableLog.reason(cause));
-    getContext()
+    context
         .getLog()
         .error(
             "{}: the log can't be used: {}; trying again in {} s",
@@ -276,8 +264,8 @@ public final class LogOpener extends AbstractBehavior<Object> {
   }
 
   private void stopLog() {
-    log.ifPresent(getContext()::unwatch);
-    log.ifPresent(getContext()::stop);
+    log.ifPresent(context::unwatch);
+    log.ifPresent(context::stop);
     log = Optional.empty();
   }
 }

@@ -9,6 +9,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.api.SizeEstimate;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.replication.QuorumReads;
 import java.time.Duration;
@@ -116,9 +117,8 @@ public final class DigestReads {
   }
 
   public static Behavior<Command> create(Parts parts) {
-    return Behaviors.setup(context ->
-        Behaviors.withTimers(timers ->
-            Behaviors.receiveMessage(new DigestReads(context.getSelf(), timers, parts)::on)));
+    return TimedActor.setup((context, timers) ->
+        Behaviors.receiveMessage(new DigestReads(context.getSelf(), timers, parts)::on));
   }
 
   /** Whether a request may be for this. */

@@ -8,6 +8,7 @@ import dev.memdi.catalog.CatalogFollower;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.PartitionEntries;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.core.RendezvousHashing;
 import dev.memdi.leaderless.core.replication.PartitionAssignment;
@@ -25,7 +26,6 @@ import java.util.TreeSet;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
@@ -35,7 +35,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * <p>It starts from the catalog as it is after this node's start. So a restarted node never uses an
  * older assignment than before.
  */
-final class AssignmentAgreement {
+final class AssignmentAgreement extends TimedActor<AssignmentAgreement.Command> {
   sealed interface Command {}
 
   private record CatalogChanged(ClusterCatalog catalog) implements Command {}
@@ -50,8 +50,6 @@ final class AssignmentAgreement {
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  private final ActorRef<Command> self;
-  private final TimerScheduler<Command> timers;
   private final LeaderlessKeyspace keyspace;
   private final int expect;
   private final List<ActorRef<PartitionCommand>> partitions;
@@ -66,15 +64,14 @@ final class AssignmentAgreement {
       int expect,
       List<ActorRef<PartitionCommand>> partitions,
       Router router) {
-    this.timers = timers;
+    super(context, timers);
     this.keyspace = keyspace;
     this.expect = expect;
     this.partitions = List.copyOf(partitions);
     this.router = router;
-    this.self = context.getSelf();
     context.spawn(
         CatalogFollower.create(
-            router, Optional.empty(), changed -> self.tell(new CatalogChanged(changed))),
+            router, Optional.empty(), changed -> tellSelf(new CatalogChanged(changed))),
         "catalog-follower");
   }
 
@@ -88,14 +85,12 @@ final class AssignmentAgreement {
       int expect,
       List<ActorRef<PartitionCommand>> partitions,
       Router router) {
-    return Behaviors.withTimers(timers ->
-        Behaviors.setup(context ->
-            Behaviors.receiveMessage(
-                new AssignmentAgreement(context, timers, keyspace, expect, partitions, router)
-                    ::on)));
+    return TimedActor.setup((context, timers) ->
+        new AssignmentAgreement(context, timers, keyspace, expect, partitions, router));
   }
 
-  private Behavior<Command> on(Command command) {
+  @Override
+  protected Behavior<Command> on(Command command) {
     switch (command) {
       case CatalogChanged(ClusterCatalog changed) -> {
         catalog = changed;
@@ -105,7 +100,7 @@ final class AssignmentAgreement {
       case Answered(Key key) -> inProgress.remove(key);
       case TryAgain _ -> tellPartitions();
     }
-    return Behaviors.same();
+    return this;
   }
 
   /** The nodes that each partition should have. */
@@ -190,6 +185,6 @@ final class AssignmentAgreement {
 
   /** Ignores the outcome: the requester sees it in the catalog, or asks again. */
   private void write(Key key, Operation write) {
-    router.submit(ClusterCatalog.request(write), _ -> self.tell(new Answered(key)));
+    router.submit(ClusterCatalog.request(write), _ -> tellSelf(new Answered(key)));
   }
 }

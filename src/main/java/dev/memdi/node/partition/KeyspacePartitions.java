@@ -367,7 +367,7 @@ public final class KeyspacePartitions {
   }
 
   private Router shardRouter(Keyspace view) {
-    return ShardRouter.ofShards(
+    return new ShardRouter(
         view,
         sessions,
         sessions.stream().map(_ -> new DirectReads(parts.clock())).toList(),

@@ -320,7 +320,7 @@ public final class ShardedKeyspace {
     running.put(generation, actors);
     List<DirectReads> reads = actors.shards.stream().map(ShardSpawner.ShardActors::reads).toList();
     ShardRouter shards =
-        ShardRouter.ofShards(
+        new ShardRouter(
             keyspace,
             actors.shards.stream().map(ShardSpawner.ShardActors::session).toList(),
             reads,

@@ -18,12 +18,7 @@ import java.util.List;
  * Encodes the messages between edges and replicas about the export of a shard's snapshot and log.
  * Archives store chunks and pages of the log in the same form, so that never changes.
  */
-public final class ExportCodec {
-  private final RefCodec refs;
-
-  ExportCodec(RefCodec refs) {
-    this.refs = refs;
-  }
+public record ExportCodec(RefCodec refs) {
 
   void writeOpen(Replicator.OpenSnapshot open, ByteWriter out) {
     out.putVarint(open.number());

@@ -24,12 +24,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Encodes the requests of edges to replicas, with the actors that receive the answers. */
-final class RequestCodec {
-  private final RefCodec refs;
-
-  RequestCodec(RefCodec refs) {
-    this.refs = refs;
-  }
+record RequestCodec(RefCodec refs) {
 
   void writeWrite(Write write, FrameWriter out) {
     ByteWriter head = out.head();

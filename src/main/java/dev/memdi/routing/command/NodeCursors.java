@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.cluster.actor.Extensions;
 import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.command.scan.CursorNumbers;
@@ -27,12 +28,7 @@ public record NodeCursors(Cursors cursors) implements Extension {
       List.of(Cursors.Cache.KEYS, Cursors.Cache.ELEMENTS, Cursors.Cache.USED);
 
   private static final ExtensionId<NodeCursors> ID =
-      new ExtensionId<>() {
-        @Override
-        public NodeCursors createExtension(ActorSystem<?> system) {
-          return new NodeCursors(new Cursors(BYTES));
-        }
-      };
+      Extensions.id(_ -> new NodeCursors(new Cursors(BYTES)));
 
   public static Cursors of(ActorSystem<?> system) {
     return ID.apply(system).cursors();

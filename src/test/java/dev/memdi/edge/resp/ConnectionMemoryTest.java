@@ -33,7 +33,7 @@ class ConnectionMemoryTest {
       Set.of(
           ("RespBackend UnguardedNode LiveSettings ClientMemory MemoryAccount ChildAccount HeapGuard"
                   + " Command CommandTable SetRuns TrackingTable Redirects Peers NodeStatistics"
-                  + " AuditTrail DenialLog ErrorCounts CatalogAdministration ClusterChannels Clients"
+                  + " AuditTrail DenialLog ErrorCounts CatalogAdministration Channels Clients"
                   + " Routers Settings Keyspace")
               .split(" "));
 

@@ -14,7 +14,7 @@ import dev.memdi.client.ClientCluster;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.link.LoopExecutor;
-import dev.memdi.pubsub.ClusterChannels;
+import dev.memdi.pubsub.Channels;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Routers;
 import dev.memdi.testing.Await;
@@ -163,7 +163,7 @@ public final class RespNode implements AutoCloseable {
         routers,
         ParameterFollower.around(administration, live),
         access,
-        new ClusterChannels(Peers.none(), false),
+        new Channels(Peers.none(), false),
         leaders,
         new MachineClock(),
         new SimpleMeterRegistry());

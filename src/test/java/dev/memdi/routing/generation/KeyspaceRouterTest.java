@@ -86,7 +86,7 @@ class KeyspaceRouterTest {
       generation = new ShardGeneration(first, count);
       IntStream.range(0, count).forEach(_ -> sessions.add(TestInbox.create()));
       own =
-          ShardRouter.ofShards(
+          new ShardRouter(
               generation.applyTo(Keyspaces.single(1, Durability.MEMORY).byDefault()),
               sessions.stream().map(TestInbox::getRef).toList(),
               sessions.stream().map(_ -> new DirectReads(clock)).toList(),

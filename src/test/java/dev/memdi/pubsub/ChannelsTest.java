@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The channels of three nodes, with one subscriber each, behave like those of one server. */
-class ClusterChannelsTest {
+class ChannelsTest {
   private static final Bytes NEWS = Bytes.utf8("news");
   private static final String COUNT = "a publish counts the subscribers that have their reply";
   private static final String ORDER = "a publish that begins after a reply arrives after it";
@@ -34,7 +34,7 @@ class ClusterChannelsTest {
 
   private static final class Node implements Channels.Listener, Channels.Audience {
     final Peers peers;
-    final ClusterChannels channels;
+    final Channels channels;
     final List<Bytes> received = new ArrayList<>();
     final List<Bytes> expected = new ArrayList<>();
     final Map<Channels.Origin, Integer> backlog = new EnumMap<>(Channels.Origin.class);
@@ -45,7 +45,7 @@ class ClusterChannelsTest {
 
     Node(Peers peers, boolean countsOthers) {
       this.peers = peers;
-      this.channels = new ClusterChannels(peers, countsOthers);
+      this.channels = new Channels(peers, countsOthers);
       peers.serve(PeerNote.Topic.CHANNELS, channels);
       channels.listen(this);
     }
@@ -183,7 +183,7 @@ class ClusterChannelsTest {
     Node node = new Node(Peers.none(), true);
     node.subscribe(true);
     node.isBehind = true;
-    ClusterChannels channels = node.channels;
+    Channels channels = node.channels;
     PeerNote message = new PeerNote(PeerNote.Topic.CHANNELS, 3, 0, NEWS, NEWS);
     PeerNote count = new PeerNote(PeerNote.Topic.CHANNELS, 0, 1, NEWS);
     for (int i = 0; i < 3; i++) {

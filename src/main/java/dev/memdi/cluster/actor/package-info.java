@@ -1,0 +1,5 @@
+/** What the actors and the Pekko extensions of a node have in common. */
+@NullMarked
+package dev.memdi.cluster.actor;
+
+import org.jspecify.annotations.NullMarked;
