@@ -294,8 +294,7 @@ public final class PrimaryMonitor extends TimedActor<PrimaryMonitor.Command> {
       parts
           .router()
           .submit(
-              ClusterCatalog.request(write, WRITE_TIMEOUT),
-              outcome -> tellSelf(new Written(outcome)));
+              Router.ownRequest(write, WRITE_TIMEOUT), outcome -> tellSelf(new Written(outcome)));
     }
   }
 

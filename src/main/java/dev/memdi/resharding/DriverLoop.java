@@ -6,6 +6,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Seats;
+import dev.memdi.api.jdk.Futures;
 import dev.memdi.api.resharding.ReshardingMessage;
 import dev.memdi.api.resharding.ReshardingRecord;
 import dev.memdi.api.resharding.ShardGeneration;
@@ -273,10 +274,8 @@ final class DriverLoop {
   }
 
   private void trySwitch() {
-    CompletableFuture<CopyAttempt.SwitchResult> result = new CompletableFuture<>();
-    running.orElseThrow().attempt.trySwitch(result::complete);
     after(
-        result,
+        Futures.of(running.orElseThrow().attempt::trySwitch),
         end -> {
           driver.switchEnded(end.pause(), end.problem(), now());
           sleep(1);
@@ -325,10 +324,8 @@ final class DriverLoop {
   }
 
   private void write(Operation.Write write, Runnable whenDone) {
-    CompletableFuture<Outcome> result = new CompletableFuture<>();
-    parts.catalog().submit(ClusterCatalog.request(write), result::complete);
     after(
-        result,
+        Futures.<Outcome>of(done -> parts.catalog().submit(ClusterCatalog.request(write), done)),
         outcome -> {
           if (outcome instanceof Outcome.Done done) {
             written = ClusterCatalog.revision(done.result()).index();

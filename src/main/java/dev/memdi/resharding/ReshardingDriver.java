@@ -17,7 +17,7 @@ import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.ReshardingSettings;
-import dev.memdi.resharding.copy.CopyAttempt;
+import dev.memdi.resharding.copy.CopyService;
 import dev.memdi.resharding.core.CapacityPlan;
 import dev.memdi.resharding.core.ClusterSurvey;
 import dev.memdi.resharding.core.Growth;
@@ -83,7 +83,7 @@ public final class ReshardingDriver extends Actor<ReshardingDriver.Command> {
       Router catalog,
       Peers peers,
       Function<ShardGeneration, Optional<ShardRouter>> routers,
-      CopyAttempt.Starter copies,
+      CopyService copies,
       Function<ClusterCatalog, NodeSpace> space,
       Predicate<Keyspace> needsRecord) {}
 

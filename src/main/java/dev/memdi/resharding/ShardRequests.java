@@ -1,25 +1,25 @@
 package dev.memdi.resharding;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.Request;
 import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.jdk.Futures;
 import dev.memdi.api.resharding.ImportMarkers;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.api.resharding.ShardStatus;
+import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardRouter;
 import dev.memdi.routing.Submission;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * The driver's requests to the shards of a generation. They complete on any thread, and never fail.
@@ -70,26 +70,16 @@ record ShardRequests(Function<ShardGeneration, Optional<ShardRouter>> routers) {
   }
 
   private static Submission of(Operation operation) {
-    var request = new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, TIMEOUT);
-    return new Submission(request, _ -> {});
+    return new Submission(Router.ownRequest(operation, TIMEOUT), _ -> {});
   }
 
   private CompletionStage<List<Outcome>> submitToAll(
       ShardGeneration generation, Submission request) {
-    CompletionStage<List<Outcome>> all = CompletableFuture.completedFuture(new ArrayList<>());
-    for (int shard = 0; shard < generation.shards(); shard++) {
-      all =
-          all.thenCombine(
-              submit(generation, shard, request),
-              (outcomes, next) -> {
-                outcomes.add(next);
-                return outcomes;
-              });
-    }
-    return all;
+    return Futures.all(
+        IntStream.range(0, generation.shards()).mapToObj(n -> submit(generation, n, request)));
   }
 
-  private CompletionStage<Outcome> submit(
+  private CompletableFuture<Outcome> submit(
       ShardGeneration generation, int shard, Submission request) {
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     Submission submission = request.inShard(shard).onOutcome(outcome::complete);

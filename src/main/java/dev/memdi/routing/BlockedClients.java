@@ -1,9 +1,7 @@
 package dev.memdi.routing;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Clock;
-import dev.memdi.api.Consistency;
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -254,9 +252,7 @@ public final class BlockedClients {
     Optional<Key> key = anyPolled();
     if (key.isPresent() && search.leaderOfReplica().isEmpty()) {
       Operation probe = new Operation.Contains(key.get());
-      session.submit(
-          new Submission(
-              new Request(probe, Ack.QUORUM, Consistency.LINEARIZABLE, LEADER_CHECK), _ -> {}));
+      session.submit(new Submission(Router.ownRequest(probe, LEADER_CHECK), _ -> {}));
     }
     session.sendWaiting();
   }
@@ -275,8 +271,7 @@ public final class BlockedClients {
   final class CallsHost implements PopReturns.Host {
     @Override
     public void write(Operation operation, Consumer<Outcome> whenDone) {
-      Request request =
-          new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, SessionCore.FOREVER);
+      Request request = Router.ownRequest(operation, SessionCore.FOREVER);
       Consumer<Outcome> follow =
           outcome -> {
             if (resharding != null) {

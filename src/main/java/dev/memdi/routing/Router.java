@@ -1,5 +1,6 @@
 package dev.memdi.routing;
 
+import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.ClusterView;
@@ -40,6 +41,11 @@ import org.jspecify.annotations.Nullable;
 public interface Router {
   /** Executes a request, and completes it exactly once, at the latest at its timeout. */
   void submit(Submission submission);
+
+  /** A request as the node makes them for itself: linearizable, and acknowledged by a quorum. */
+  static Request ownRequest(Operation operation, Duration timeout) {
+    return new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, timeout);
+  }
 
   /** Submits a request with the default options. */
   default void submit(Request request, Consumer<Outcome> whenDone) {

@@ -24,6 +24,7 @@ import dev.memdi.api.codec.ControlRequest;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.codec.KeyDraw;
+import dev.memdi.api.jdk.Futures;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.command.Popped;
 import dev.memdi.command.registry.KeyUses;
@@ -33,7 +34,6 @@ import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.routing.BlockingCall.KeyShards;
 import dev.memdi.routing.OutcomeCollector.Part;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +41,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -460,18 +461,9 @@ public final class ShardRouter extends OneGenerationRouter {
   private CompletionStage<List<Freeze.State>> statesOfShards(
       Consistency consistency, Duration timeout) {
     Submission query = Submission.of(new ControlRequest.QueryFreeze(), consistency, timeout);
-    CompletionStage<List<Freeze.State>> all = CompletableFuture.completedFuture(new ArrayList<>());
-    for (int shard = 0; shard < shards(); shard++) {
-      CompletableFuture<Outcome> answer = new CompletableFuture<>();
-      send(shard, query.onOutcome(answer::complete));
-      all =
-          all.thenCombine(
-              answer,
-              (states, outcome) -> {
-                Freeze.stateIn(outcome).ifPresent(states::add);
-                return states;
-              });
-    }
-    return all;
+    return Futures.all(
+            IntStream.range(0, shards())
+                .mapToObj(n -> Futures.<Outcome>of(done -> send(n, query.onOutcome(done)))))
+        .thenApply(all -> all.stream().flatMap(it -> Freeze.stateIn(it).stream()).toList());
   }
 }

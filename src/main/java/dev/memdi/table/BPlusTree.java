@@ -1,11 +1,7 @@
 package dev.memdi.table;
 
-import dev.memdi.api.Bytes;
-import dev.memdi.api.ElementSlice;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongUnaryOperator;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * View} shares are copied before they are changed. So a view of millions of keys costs nothing to
  * create, and its readers are not affected by writes.
  */
-public final class BPlusTree implements RankedCells {
+public final class BPlusTree extends RankedCells {
   /** The maximum that an entry adds to a snapshot besides its key and value. */
   static final int OVERHEAD = 32;
 
@@ -29,7 +25,7 @@ public final class BPlusTree implements RankedCells {
   }
 
   /** The tree at the time when the view was created. Immutable and thread-safe. */
-  public static final class View implements RankedCells {
+  public static final class View extends RankedCells {
     private final TreeNode root;
     private final long padding;
     private volatile @Nullable PrefixCache counted; // the last prefix that took two descents
@@ -39,13 +35,13 @@ public final class BPlusTree implements RankedCells {
       this.padding = padding;
     }
 
-    long padding() {
-      return padding;
+    @Override
+    TreeNode root() {
+      return root;
     }
 
-    @Override
-    public long count() {
-      return root.count();
+    long padding() {
+      return padding;
     }
 
     @Override
@@ -59,7 +55,7 @@ public final class BPlusTree implements RankedCells {
       if (cache != null && cache.isOf(prefix)) {
         return cache.count();
       }
-      long count = RankedCells.super.count(prefix);
+      long count = super.count(prefix);
       if (count > PackedLeaf.FULL_SIZE) { // else the write would cost other readers more
         counted = new PrefixCache(prefix, count);
       }
@@ -69,21 +65,6 @@ public final class BPlusTree implements RankedCells {
     @Override
     public @Nullable StoredValue get(byte[] key) {
       return root.get(key);
-    }
-
-    @Override
-    public long rank(byte[] key) {
-      return root.rank(key);
-    }
-
-    @Override
-    public long weightOf(long rank) {
-      return root.weightOf(rank);
-    }
-
-    @Override
-    public long totalWeight(byte[] prefix) {
-      return root.weightBetween(prefix, OrderedCells.behind(prefix));
     }
 
     public void scan(Visitor visitor) {
@@ -110,37 +91,6 @@ public final class BPlusTree implements RankedCells {
     public long endOfPiece(long rank, long limit) {
       long end = root.countWithin(root.weightOf(rank) + limit);
       return Math.min(Math.max(end, rank + 1), root.count());
-    }
-
-    @Override
-    public void scan(byte[] from, boolean inclusive, Visitor visitor) {
-      root.scan(from, inclusive, visitor);
-    }
-
-    @Override
-    public void scan(byte[] from, byte @Nullable [] to, Visitor visitor) {
-      root.scan(from, true, before(to, visitor));
-    }
-
-    @Override
-    public void scanBackward(byte[] from, byte @Nullable [] to, Visitor visitor) {
-      root.scanBackward(to, notBefore(from, visitor));
-    }
-
-    @Override
-    public Function<ElementSlice, @Nullable Bytes> lookup(long number, int part) {
-      return new ElementLookup(root, number, part);
-    }
-
-    @Override
-    public void walk(
-        byte[] from, byte @Nullable [] to, boolean backward, Predicate<ElementSlice> visitor) {
-      ElementWalk.run(root, from, to, backward, visitor);
-    }
-
-    @Override
-    public void scan(long rank, Visitor visitor) {
-      root.scan(rank, visitor);
     }
   }
 
@@ -182,6 +132,11 @@ public final class BPlusTree implements RankedCells {
     return new BPlusTree(true, heapOfArray);
   }
 
+  @Override
+  TreeNode root() {
+    return root;
+  }
+
   private TreeNode emptyLeaf() {
     return packed ? new PackedLeaf(owner) : EMPTY_LEAF;
   }
@@ -198,17 +153,12 @@ public final class BPlusTree implements RankedCells {
   }
 
   @Override
-  public long count() {
-    return root.count();
-  }
-
-  @Override
   public long count(byte[] prefix) {
     if (!packed) {
-      return RankedCells.super.count(prefix);
+      return super.count(prefix);
     }
     if (recent == null || !recent.isOf(prefix)) {
-      recent = new PrefixCache(prefix, RankedCells.super.count(prefix));
+      recent = new PrefixCache(prefix, super.count(prefix));
     }
     return recent.count();
   }
@@ -228,7 +178,7 @@ public final class BPlusTree implements RankedCells {
     }
     byte[] bound = last ? OrderedCells.behind(prefix) : prefix;
     if (bound == null) {
-      return RankedCells.super.end(prefix, last);
+      return super.end(prefix, last);
     }
     end = root.nearest(cursor.pathTo(root, bound), bound, last);
     if (end == null || !Cell.startsWith(end.cell(), prefix)) {
@@ -455,62 +405,6 @@ public final class BPlusTree implements RankedCells {
     while (root instanceof InnerNode top && top.size == 0) {
       root = top.child(0);
     }
-  }
-
-  @Override
-  public void scan(byte[] from, boolean inclusive, Visitor visitor) {
-    root.scan(from, inclusive, visitor);
-  }
-
-  @Override
-  public void scan(byte[] from, byte @Nullable [] to, Visitor visitor) {
-    root.scan(from, true, before(to, visitor));
-  }
-
-  private static Visitor notBefore(byte[] first, Visitor visitor) {
-    return stored -> Cell.compare(stored.cell(), first) >= 0 && visitor.visit(stored);
-  }
-
-  private static Visitor before(byte @Nullable [] end, Visitor visitor) {
-    return end == null
-        ? visitor
-        : stored -> Cell.compare(stored.cell(), end) < 0 && visitor.visit(stored);
-  }
-
-  @Override
-  public void scanBackward(byte[] from, byte @Nullable [] to, Visitor visitor) {
-    root.scanBackward(to, notBefore(from, visitor));
-  }
-
-  @Override
-  public Function<ElementSlice, @Nullable Bytes> lookup(long number, int part) {
-    return new ElementLookup(root, number, part);
-  }
-
-  @Override
-  public void walk(
-      byte[] from, byte @Nullable [] to, boolean backward, Predicate<ElementSlice> visitor) {
-    ElementWalk.run(root, from, to, backward, visitor);
-  }
-
-  @Override
-  public void scan(long rank, Visitor visitor) {
-    root.scan(rank, visitor);
-  }
-
-  @Override
-  public long rank(byte[] key) {
-    return root.rank(key);
-  }
-
-  @Override
-  public long weightOf(long rank) {
-    return root.weightOf(rank);
-  }
-
-  @Override
-  public long totalWeight(byte[] prefix) {
-    return root.weightBetween(prefix, OrderedCells.behind(prefix));
   }
 
   public View view() {

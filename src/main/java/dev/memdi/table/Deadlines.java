@@ -5,6 +5,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.function.Predicate;
 
 /**
  * The keys with a TTL, ordered by deadline. A tree whose keys consist of the deadline, as eight
@@ -15,11 +16,6 @@ public final class Deadlines {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
   private static final byte[] FIRST = {};
-
-  /** Visits a key whose deadline has passed; returns whether to continue. */
-  public interface Visitor {
-    boolean visit(byte[] key);
-  }
 
   /** Holds the entries. */
   public interface Rows {
@@ -103,11 +99,12 @@ public final class Deadlines {
     return next[0];
   }
 
-  /** Visits the keys whose deadline is at or before {@code shardTime}, earliest first. */
-  public void due(long shardTime, Visitor visitor) {
-    entries.scan(stored -> {
-      return deadline(stored.key().array()) <= shardTime && visitor.visit(keyOf(stored));
-    });
+  /**
+   * Visits the keys whose deadline is at or before {@code shardTime}, earliest first, until the
+   * visitor returns false.
+   */
+  public void due(long shardTime, Predicate<byte[]> visitor) {
+    entries.scan(row -> deadline(row.key().array()) <= shardTime && visitor.test(keyOf(row)));
   }
 
   OrderedCells rows() {

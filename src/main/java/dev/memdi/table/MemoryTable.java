@@ -214,7 +214,7 @@ public final class MemoryTable extends Table {
   }
 
   @Override
-  protected void replace(View view, Deadlines deadlines) {
+  protected void replace(View view) {
     Trees trees = (Trees) view;
     tree.restore(trees.keys);
     elementTree.restore(trees.elements);

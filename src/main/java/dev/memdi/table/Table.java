@@ -91,8 +91,8 @@ public abstract class Table implements WritableTable {
   /** Returns the previous value. */
   protected abstract @Nullable StoredValue removeKey(byte[] key);
 
-  /** Replaces the contents. {@code deadlines} were cleared. */
-  protected abstract void replace(View view, Deadlines deadlines);
+  /** Replaces the contents. The deadlines were cleared. */
+  protected abstract void replace(View view);
 
   @Override
   public @Nullable StoredValue get(Key key) {
@@ -150,7 +150,7 @@ public abstract class Table implements WritableTable {
     deadlines.clear();
     ttls.restore(List.of());
     dueCounts = new DueCounts(Long.MIN_VALUE);
-    replace(view, deadlines);
+    replace(view);
     nextDeadline = deadlines.next();
   }
 

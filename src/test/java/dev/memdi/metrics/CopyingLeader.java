@@ -2,6 +2,7 @@ package dev.memdi.metrics;
 
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.Input;
+import dev.memdi.raft.core.Inputs;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.Parameters;
 import dev.memdi.raft.core.RaftCore;
@@ -46,14 +47,14 @@ final class CopyingLeader {
 
   void beginToCopy() {
     step(new Input.BeginTerm(core.term(), false));
-    step(new Input.BecomeLeader(core.term(), List.of()));
+    step(Inputs.becomeLeader(core.term(), List.of()));
     persisted();
     step(new Input.Compact(core.commit()));
     step(new Input.Change(new MembershipChange.AddLearner(LEARNER)));
     persisted();
     hear(new Message.Rejected(core.term(), core.log().lastIndex(), 0, 0, now));
     Log.Base base = new Log.Base(core.commit(), core.term(), 0, core.log().configuration());
-    step(new Input.SnapshotTaken(base, 100));
+    step(Inputs.snapshotTaken(base, 100));
   }
 
   /** A second later, the learner answers a heartbeat, and has that many chunks. */

@@ -26,6 +26,7 @@ import dev.memdi.durable.disk.RecoveryProgress.Phase;
 import dev.memdi.engine.SimEngine;
 import dev.memdi.placement.core.Space;
 import dev.memdi.raft.core.Input;
+import dev.memdi.raft.core.Inputs;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.Parameters;
 import dev.memdi.raft.core.RaftCore;
@@ -321,7 +322,7 @@ class StatusBoardTest {
 
   private void lead() {
     step(new Input.BeginTerm(0, false));
-    step(new Input.BecomeLeader(1, List.of(SELF)));
+    step(Inputs.becomeLeader(1, List.of(SELF)));
     step(new Input.Persisted(core.log().lastIndex(), 1, 1));
   }
 
@@ -406,7 +407,7 @@ class StatusBoardTest {
     assertThat(board.logFailure())
         .contains("the log of shard 1 can't be used: No space left on device");
 
-    step(new Input.BecomeLeader(1, List.of(SELF)));
+    step(Inputs.becomeLeader(1, List.of(SELF)));
 
     assertThat(board.logFailure()).isEmpty();
   }
@@ -582,12 +583,12 @@ class StatusBoardTest {
   void aReadThatWaitsForAnOfferIsStillByLease() {
     core = blank(Configuration.of(List.of(Member.voter(SELF_PEER), Member.voter(OTHER_PEER))));
     step(new Input.BeginTerm(0, false));
-    step(new Input.BecomeLeader(1, List.of(OTHER)));
+    step(Inputs.becomeLeader(1, List.of(OTHER)));
     step(new Input.Propose(List.of(BurstEncoder.expire(5)), List.of(OTHER), false, List.of()));
     step(new Input.Persisted(2, 1, 1));
-    step(new Input.Read(1)); // before the lease
+    step(Inputs.read(1)); // before the lease
     step(new Input.Received(OTHER, new Message.Appended(1, 1, clock.nanos())));
-    step(new Input.Read(2));
+    step(Inputs.read(2));
     step(new Input.Received(OTHER, new Message.Appended(1, 2, clock.nanos())));
 
     for (String by : List.of("lease", "index")) {
@@ -603,7 +604,7 @@ class StatusBoardTest {
     Burst burst = BurstEncoder.expire(5);
     step(new Input.Propose(List.of(burst, burst)));
     step(new Input.Persisted(core.log().lastIndex(), 1, 1));
-    step(new Input.Read(1));
+    step(Inputs.read(1));
 
     assertThat(gauge("memdi.raft.role")).isEqualTo(4);
     assertThat(gauge("memdi.raft.term")).isEqualTo(1);

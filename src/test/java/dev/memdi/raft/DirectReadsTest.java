@@ -15,6 +15,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.api.codec.NumberedRead;
 import dev.memdi.raft.core.Input;
+import dev.memdi.raft.core.Inputs;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.SafetyRules;
@@ -97,7 +98,7 @@ class DirectReadsTest {
 
   private void lead() {
     step(new Input.BeginTerm(0, false));
-    step(new Input.BecomeLeader(1, List.of(Stage.OTHER.id())));
+    step(Inputs.becomeLeader(1, List.of(Stage.OTHER.id())));
   }
 
   /** A majority holds all there is, as of now. */

@@ -28,6 +28,7 @@ import dev.memdi.api.Sickness;
 import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.api.admin.ReshardingStatus;
+import dev.memdi.api.jdk.Futures;
 import dev.memdi.catalog.CatalogWriter;
 import dev.memdi.catalog.command.CatalogClient.Plan;
 import dev.memdi.catalog.entry.CachedCatalog;
@@ -289,9 +290,7 @@ public final class CatalogAdministration implements ClusterAdministration {
 
   private <T> CompletionStage<T> askGenerations(
       Function<Consumer<T>, Generations.Command> question) {
-    CompletableFuture<T> answer = new CompletableFuture<>();
-    parts.generations().tell(question.apply(answer::complete));
-    return answer;
+    return Futures.of(answer -> parts.generations().tell(question.apply(answer)));
   }
 
   /** Starts the deadline of one command. */

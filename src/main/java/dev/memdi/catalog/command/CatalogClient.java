@@ -185,7 +185,7 @@ record CatalogClient(Router router, CachedCatalog cache, Deadline deadline) {
   private CompletionStage<Outcome> submit(Operation operation) {
     CompletableFuture<Outcome> answer = new CompletableFuture<>();
     Duration timeout = deadline.leftUpTo(RequestDefaults.MAX_TIMEOUT);
-    router.submit(ClusterCatalog.request(operation, timeout), answer::complete);
+    router.submit(Router.ownRequest(operation, timeout), answer::complete);
     return answer.thenCompose(outcome ->
         isBetweenCatalogs(outcome) && suitsAnyCatalog(operation) && !deadline.isNear()
             ? Deadline.again(() -> submit(operation))

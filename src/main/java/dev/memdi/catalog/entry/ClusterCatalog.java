@@ -1,11 +1,9 @@
 package dev.memdi.catalog.entry;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.Condition;
-import dev.memdi.api.Consistency;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
@@ -16,6 +14,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Seats;
 import dev.memdi.cluster.discovery.FormerCluster;
+import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -297,14 +296,9 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
     return Operation.Set.of(key(operation), entry(operation).toBytes());
   }
 
-  /** A request to the catalog's keyspace: linearizable, and acknowledged by a quorum. */
-  public static Request request(Operation operation, Duration timeout) {
-    return new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, timeout);
-  }
-
   /** A request with the usual timeout, for work that no operator waits for. */
   public static Request request(Operation operation) {
-    return request(operation, USUAL_TIMEOUT);
+    return Router.ownRequest(operation, USUAL_TIMEOUT);
   }
 
   public static Key keyOfShard(int shard) {

@@ -7,7 +7,6 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.catalog.entry.CatalogCodec;
-import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.routing.Administration.Verdict;
@@ -257,7 +256,7 @@ final class CatalogRebuild extends TimedActor<CatalogRebuild.Command> {
     router
         .orElseThrow()
         .submit(
-            ClusterCatalog.request(writes.getFirst(), WRITE_TIMEOUT),
+            Router.ownRequest(writes.getFirst(), WRITE_TIMEOUT),
             outcome -> tellSelf(new Written(outcome)));
     return this;
   }

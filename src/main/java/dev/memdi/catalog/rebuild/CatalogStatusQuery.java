@@ -8,6 +8,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -118,7 +119,7 @@ final class CatalogStatusQuery {
     running
         .router()
         .submit(
-            ClusterCatalog.request(new Operation.Get(ClusterCatalog.CLUSTER), CATALOG_ANSWERS_IN),
+            Router.ownRequest(new Operation.Get(ClusterCatalog.CLUSTER), CATALOG_ANSWERS_IN),
             outcome -> self.tell(new CatalogRead(outcome)));
   }
 

@@ -1,10 +1,8 @@
 package dev.memdi.node.partition;
 
 import dev.memdi.admin.ClusterAdministration;
-import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
-import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Operation;
@@ -65,7 +63,7 @@ final class SequencerKeyspace implements Sequencer {
   public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
     Optional<Router> present = router.get();
     if (present.isPresent()) {
-      Request request = new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, timeout);
+      Request request = Router.ownRequest(operation, timeout);
       present.get().submit(new Submission(request, whenDone).with(Pacing.EXEMPT));
     } else if (timeout.compareTo(PAUSE) < 0) {
       whenDone.accept(
@@ -110,11 +108,8 @@ final class SequencerKeyspace implements Sequencer {
         .get()
         .ifPresent(present ->
             present.submit(
-                new Request(
-                    new Operation.Batch(List.of(), deletions),
-                    Ack.QUORUM,
-                    Consistency.LINEARIZABLE,
-                    RequestDefaults.MAX_TIMEOUT),
+                Router.ownRequest(
+                    new Operation.Batch(List.of(), deletions), RequestDefaults.MAX_TIMEOUT),
                 _ -> {}));
   }
 

@@ -38,12 +38,7 @@ public sealed interface Input {
    *     not trusted
    * @param conflicts false if no offered entry changes what the reads see
    */
-  record Read(long token, long resumedAt, boolean conflicts) implements Input {
-    /** Reads that may see any key, with a clock that counts all pauses. */
-    public Read(long token) {
-      this(token, Long.MIN_VALUE, true);
-    }
-  }
+  record Read(long token, long resumedAt, boolean conflicts) implements Input {}
 
   /** The leader skips the indices up to this one, unless its log has reached it. */
   record SkipTo(long index) implements Input {}
@@ -85,10 +80,6 @@ public sealed interface Input {
       supporters = List.copyOf(supporters);
       suspects = List.copyOf(suspects);
     }
-
-    public BecomeLeader(long term, List<NodeId> supporters) {
-      this(term, supporters, List.of(), 0);
-    }
   }
 
   /** A peer has this term. */
@@ -110,11 +101,7 @@ public sealed interface Input {
    *
    * @param windows multiplies {@link Parameters#snapshotWindow} for this snapshot
    */
-  record SnapshotTaken(Log.Base base, int chunks, int windows) implements Input {
-    public SnapshotTaken(Log.Base base, int chunks) {
-      this(base, chunks, 1);
-    }
-  }
+  record SnapshotTaken(Log.Base base, int chunks, int windows) implements Input {}
 
   /** A member that lacks compacted entries after this index gets pages, and no snapshot. */
   record OnDisk(long after) implements Input {}

@@ -171,7 +171,7 @@ final class Membership {
     }
   }
 
-  static void campaignNow(StepBuilder s, NodeId from, Message.CampaignNow message) {
+  static void campaignNow(StepBuilder s, Message.CampaignNow message) {
     if (message.term() == s.term
         && message.target().equals(s.self)
         && s.role instanceof Role.Follower

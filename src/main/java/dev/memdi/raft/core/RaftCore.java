@@ -289,7 +289,7 @@ public record RaftCore(
       case Message.AskCatchUpIndex m -> TailRecovery.asked(builder, from, m);
       case Message.CatchUpIndex m -> TailRecovery.told(builder, from, m);
       case Message.SaveClaim m -> {} // no part of Raft
-      case Message.CampaignNow m -> Membership.campaignNow(builder, from, m);
+      case Message.CampaignNow m -> Membership.campaignNow(builder, m);
     }
   }
 

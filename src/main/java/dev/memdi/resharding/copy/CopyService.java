@@ -29,7 +29,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 /**
  * A node's part in the copies of all reshardings: its attempts, copiers and switches. Thread-safe.
  */
-public final class CopyService implements CopyAttempt.Starter {
+public final class CopyService {
   /**
    * What the copiers of a node share.
    *
@@ -49,7 +49,7 @@ public final class CopyService implements CopyAttempt.Starter {
   private final CopyMessenger messenger;
   private final Setup setup;
   private final Map<ShardGeneration, LocalGeneration> generations = new HashMap<>();
-  private final Map<ShardGeneration, DrivenAttempt> attempts = new LinkedHashMap<>();
+  private final Map<ShardGeneration, CopyAttempt> attempts = new LinkedHashMap<>();
   private final Map<ShardGeneration, Copiers> copiers = new HashMap<>();
 
   /** By the number of the old shard. They outlast its attempts. */
@@ -119,10 +119,13 @@ public final class CopyService implements CopyAttempt.Starter {
     });
   }
 
-  @Override
+  /**
+   * Makes the new shards loading, and starts the copiers. It waits for nodes that have not started
+   * these shards yet. An attempt is never resumed, so call it at most once for each {@code to} in
+   * the whole cluster.
+   */
   public CopyAttempt start(ShardGeneration from, ShardGeneration to) {
-    DrivenAttempt attempt =
-        new DrivenAttempt(from, to, worker, messenger, () -> attempts.remove(to));
+    CopyAttempt attempt = new CopyAttempt(from, to, worker, messenger, () -> attempts.remove(to));
     worker.execute(() -> {
       attempts.put(to, attempt);
       attempt.poll();
@@ -184,7 +187,7 @@ public final class CopyService implements CopyAttempt.Starter {
     Copiers own = copiers.get(to);
     if (own != null && own.polled) {
       own.polled = false;
-      worker.schedule(DrivenAttempt.MAX_SILENCE, () -> stopUnlessPolled(to));
+      worker.schedule(CopyAttempt.MAX_SILENCE, () -> stopUnlessPolled(to));
     } else {
       stopCopiers(to);
     }

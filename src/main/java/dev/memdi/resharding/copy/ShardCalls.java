@@ -1,7 +1,5 @@
 package dev.memdi.resharding.copy;
 
-import dev.memdi.api.Ack;
-import dev.memdi.api.Consistency;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Operation;
 import dev.memdi.api.OperationSize;
@@ -39,7 +37,7 @@ record ShardCalls(Router router, TaskScope scope) {
     Duration timeout = TIMEOUT.plusMillis(OperationSize.of(operation) / MIN_BYTES_PER_MILLI);
     submit(
         shard,
-        new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, timeout),
+        Router.ownRequest(operation, timeout),
         scope.millis() + MAX_OUTAGE.toMillis(),
         whenDone);
   }

@@ -3,7 +3,7 @@
  *
  * <pre>
  *   the driver's node      the leader of old shard 0      a replica of each old shard
- *   DrivenAttempt ---------- Poll, Start, Stop ---------> Copier -> LoadStream -> new shard
+ *   CopyAttempt ---------- Poll, Start, Stop ---------> Copier -> LoadStream -> new shard
  *                 -Switch-> SwitchRun ------ Finish ----> LastRound
  * </pre>
  *

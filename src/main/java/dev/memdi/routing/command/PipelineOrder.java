@@ -1,10 +1,7 @@
 package dev.memdi.routing.command;
 
-import dev.memdi.api.Ack;
-import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
-import dev.memdi.api.Request;
 import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +30,7 @@ public final class PipelineOrder {
     if (failed && !asking) {
       asking = true;
       router.submit(
-          new Request(NOTHING, Ack.QUORUM, Consistency.LINEARIZABLE, timeout),
+          Router.ownRequest(NOTHING, timeout),
           outcome -> {
             failed = !(outcome instanceof Outcome.Done);
             asking = false;

@@ -1,9 +1,8 @@
 package dev.memdi.routing.generation;
 
-import dev.memdi.api.Ack;
-import dev.memdi.api.Consistency;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
+import dev.memdi.api.jdk.Futures;
 import dev.memdi.api.resharding.Continuation;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.api.resharding.ShardLifecycle;
@@ -11,7 +10,6 @@ import dev.memdi.api.resharding.ShardStatus;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardRouter;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * Finds out where the watches of a retired generation continue. Its shard 0 names the successor,
@@ -109,20 +108,15 @@ final class Continuations {
   }
 
   private void readOpenings(ShardRouter shards, Consumer<Optional<Continuation>> whenDone) {
-    CompletableFuture<List<Long>> all = CompletableFuture.completedFuture(new ArrayList<>());
-    for (int shard = 0; shard < shards.shards(); shard++) {
-      all =
-          all.thenCombine(
-              lifecycle(shards, shard),
-              (openings, lifecycle) -> {
-                lifecycle
-                    .filter(it -> !it.isLoading())
-                    .ifPresent(it -> openings.add(it.openedAt()));
-                return openings;
-              });
-    }
+    var all = Futures.all(IntStream.range(0, shards.shards()).mapToObj(n -> lifecycle(shards, n)));
     var _ =
-        all.thenAccept(openings -> {
+        all.thenAccept(lifecycles -> {
+          List<Long> openings =
+              lifecycles.stream()
+                  .flatMap(Optional::stream)
+                  .filter(it -> !it.isLoading())
+                  .map(ShardLifecycle::openedAt)
+                  .toList();
           if (openings.size() < shards.shards()) {
             whenDone.accept(Optional.empty());
           } else if (openings.contains(0L)) { // a shard in memory has restarted empty
@@ -137,11 +131,8 @@ final class Continuations {
 
   private static CompletableFuture<Optional<ShardLifecycle>> lifecycle(
       ShardRouter shards, int shard) {
-    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-    shards.submit(
-        shard,
-        new Request(ShardStatus.QUERY, Ack.QUORUM, Consistency.LINEARIZABLE, TIMEOUT),
-        outcome::complete);
-    return outcome.thenApply(answer -> ShardStatus.in(answer).map(ShardStatus::lifecycle));
+    Request query = Router.ownRequest(ShardStatus.QUERY, TIMEOUT);
+    return Futures.<Outcome>of(done -> shards.submit(shard, query, done))
+        .thenApply(answer -> ShardStatus.in(answer).map(ShardStatus::lifecycle));
   }
 }

@@ -1,8 +1,6 @@
 package dev.memdi.routing.generation;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.Clock;
-import dev.memdi.api.Consistency;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -14,6 +12,7 @@ import dev.memdi.api.resharding.ReshardingRules.Rule;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.routing.BlockedClients;
+import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardRouter;
 import dev.memdi.routing.ShardSession;
 import java.time.Duration;
@@ -53,7 +52,7 @@ final class GenerationSwitch {
 
     void sendTo(GenerationRouter target);
 
-    void queued(long now);
+    default void queued(long now) {}
 
     boolean hasExpired(long now);
 
@@ -90,9 +89,6 @@ final class GenerationSwitch {
     public void refuse(Refusal refusal) {
       whenRefused.accept(refusal);
     }
-
-    @Override
-    public void queued(long now) {}
   }
 
   private static final Refusal TIMED_OUT =
@@ -445,7 +441,7 @@ final class GenerationSwitch {
   /** Repeats an idempotent operation until it is done, or its shard is retired or dropped. */
   void askUntilAnswered(
       GenerationRouter of, int shard, Operation operation, Consumer<Outcome> then) {
-    Request request = new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, ATTEMPT);
+    Request request = Router.ownRequest(operation, ATTEMPT);
     of.own()
         .submit(
             shard,

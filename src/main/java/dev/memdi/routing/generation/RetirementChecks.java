@@ -1,17 +1,15 @@
 package dev.memdi.routing.generation;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
-import dev.memdi.api.Consistency;
 import dev.memdi.api.Database;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.RefusalKind;
-import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.api.resharding.ShardStatus;
+import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import java.time.Duration;
 import java.util.Optional;
@@ -123,7 +121,6 @@ record RetirementChecks(GenerationRouter view, GenerationSwitch generations) {
   }
 
   private void read(int shard, Operation read, Duration timeout, Consumer<Outcome> whenDone) {
-    view.delegate()
-        .submit(shard, new Request(read, Ack.QUORUM, Consistency.LINEARIZABLE, timeout), whenDone);
+    view.delegate().submit(shard, Router.ownRequest(read, timeout), whenDone);
   }
 }

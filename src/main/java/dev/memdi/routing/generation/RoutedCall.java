@@ -28,7 +28,4 @@ record RoutedCall(BlockingCall call, GenerationSwitch generations)
   public void refuse(Refusal refusal) {
     call.expire();
   }
-
-  @Override
-  public void queued(long now) {}
 }

@@ -1,6 +1,5 @@
 package dev.memdi.routing.search;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
@@ -191,9 +190,7 @@ final class ShardRounds {
     Bytes word = Bytes.utf8(IndexCommand.REPAIR.word());
     return IndexChanges.run(
         Stream.concat(Stream.of(word), disputed.stream()).toList(),
-        (write, whenDone) ->
-            pinned.submit(
-                new Request(write, Ack.QUORUM, Consistency.LINEARIZABLE, left), whenDone));
+        (write, whenDone) -> pinned.submit(Router.ownRequest(write, left), whenDone));
   }
 
   private CommandException tooLarge(long bytes) {

@@ -123,7 +123,7 @@ public final class LayeredTable extends Table {
   }
 
   @Override
-  protected void replace(View view, Deadlines deadlines) {
+  protected void replace(View view) {
     LayeredView other = (LayeredView) view;
     store.restore(other.delta());
     size = other.keySize();

@@ -15,6 +15,7 @@ import dev.memdi.catalog.entry.UserEntries;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.UserFeed;
 import dev.memdi.routing.Administration.Verdict;
+import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +63,7 @@ class UserChangesTest {
     var entry = UserEntries.entry(new UserFeed.Stored("1", rules, true)).toBytes();
     for (int i = 0; i < users; i++) {
       var set = Operation.Set.of(UserEntries.keyOf("old" + i), entry);
-      router.submit(ClusterCatalog.request(set, TIMEOUT), _ -> {});
+      router.submit(Router.ownRequest(set, TIMEOUT), _ -> {});
     }
   }
 
@@ -76,7 +77,7 @@ class UserChangesTest {
   void userOfAnEarlierReleaseIsNamedUntilItsRulesDecideEachChangedCommand() {
     var entry = CatalogEntry.EMPTY.with("id", "1").with("rules", "on\n~*\n+@read").toBytes();
     var set = Operation.Set.of(UserEntries.keyOf("old"), entry);
-    router.submit(ClusterCatalog.request(set, TIMEOUT), _ -> {});
+    router.submit(Router.ownRequest(set, TIMEOUT), _ -> {});
 
     change("new", List.of("on", "~*", "+@read"));
     change("old", List.of(">other", "+@read"));

@@ -131,7 +131,7 @@ record CoreTrace(Path file, List<String> lines) {
             host.tell(
                 new Input.Propose(
                     Given.commands(rest[1]).bursts(), Subject.ids(rest[0]), false, List.of()));
-        case "read" -> host.tell(new Input.Read(++tokens));
+        case "read" -> host.tell(Inputs.read(++tokens));
         case "compact" -> host.tell(new Input.Compact(Long.parseLong(rest[0])));
         case "capture" -> host.captured(Integer.parseInt(rest[0]));
         case "transfer" -> host.tell(new Input.Transfer(Given.id(rest[0])));

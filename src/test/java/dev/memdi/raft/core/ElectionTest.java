@@ -214,7 +214,7 @@ class ElectionTest {
     Subject a = Subject.follower(3);
     a.tell(new Input.BeginTerm(3, false));
 
-    a.tell(new Input.BecomeLeader(3, Subject.ids("b", "c")));
+    a.tell(Inputs.becomeLeader(3, Subject.ids("b", "c")));
 
     assertThat(a.core.isLeader()).isFalse();
   }

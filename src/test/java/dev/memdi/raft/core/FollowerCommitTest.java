@@ -75,7 +75,7 @@ class FollowerCommitTest {
   void aReadWaitsOnlyForEarlierOffersThatConflict() {
     Subject a = Subject.leader("b", "c").with(IN_MEMORY);
     forward(a, "b");
-    assertThat(a.tell(new Input.Read(1)).now()).isEmpty();
+    assertThat(a.tell(Inputs.read(1)).now()).isEmpty();
     a.tell(new Input.Read(2, Long.MIN_VALUE, false));
     assertThat(a.effect(Effect.ServeReads.class).tokens()).containsExactly(2L);
     forward(a, "b");
@@ -87,7 +87,7 @@ class FollowerCommitTest {
   void aDeposedLeaderDropsTheReadsThatWaitForAnOffer() {
     Subject a = Subject.leader("b", "c").with(IN_MEMORY);
     forward(a, "b");
-    a.tell(new Input.Read(1));
+    a.tell(Inputs.read(1));
     a.tell(new Input.TermSeen(9));
     assertThat(a.effect(Effect.DropReads.class).tokens()).containsExactly(1L);
   }

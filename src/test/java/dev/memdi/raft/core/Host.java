@@ -132,7 +132,7 @@ final class Host {
   void captured(int chunks) {
     captureDue = false;
     machine.capture();
-    tell(new Input.SnapshotTaken(core.log().baseAt(machine.state().index()), chunks));
+    tell(Inputs.snapshotTaken(core.log().baseAt(machine.state().index()), chunks));
   }
 
   // ---- what it does

@@ -31,7 +31,7 @@ class LinearizableReadsTest {
   @Tag("thesis-6.4")
   void aReadWaitsUntilAMajorityConfirmsTheLeadershipAfterItsArrival() {
     Subject leader = withoutLeases();
-    leader.tell(new Input.Read(7));
+    leader.tell(Inputs.read(7));
     assertThat(served(leader)).isEmpty();
     assertThat(leader.effects(Effect.Send.class)).as("a round of beats").hasSize(4);
     long arrived = leader.now;
@@ -51,7 +51,7 @@ class LinearizableReadsTest {
   void answersToWhatWasSentBeforeItsArrivalDoNotConfirm() {
     Subject leader = withoutLeases();
     long before = leader.now - 1;
-    leader.tell(new Input.Read(7));
+    leader.tell(Inputs.read(7));
 
     for (String voter : List.of("b", "c", "d", "e")) {
       answers(leader, voter, before);
@@ -64,10 +64,10 @@ class LinearizableReadsTest {
   @Tag("thesis-6.4")
   void oneRoundConfirmsEveryReadBeforeIt() {
     Subject leader = withoutLeases();
-    leader.tell(new Input.Read(1));
-    leader.after(1).tell(new Input.Read(2));
+    leader.tell(Inputs.read(1));
+    leader.after(1).tell(Inputs.read(2));
     long second = leader.now;
-    leader.after(1).tell(new Input.Read(3));
+    leader.after(1).tell(Inputs.read(3));
 
     answers(leader, "b", second);
     answers(leader, "c", second);
@@ -79,7 +79,7 @@ class LinearizableReadsTest {
   @Tag("thesis-6.4")
   void aRejectionConfirmsTheLeadershipToo() {
     Subject leader = withoutLeases();
-    leader.tell(new Input.Read(7));
+    leader.tell(Inputs.read(7));
 
     answers(leader, "b", leader.now);
     leader.hear("c", new Message.Rejected(1, 1, 0, 0, leader.now));
@@ -94,7 +94,7 @@ class LinearizableReadsTest {
     a.tell(new Input.BeginTerm(3, false));
     a.becomeLeader("b");
     a.persisted();
-    a.tell(new Input.Read(7));
+    a.tell(Inputs.read(7));
 
     a.hear("b", new Message.Appended(4, 2, a.now));
     assertThat(served(a)).as("confirmed, but its no-op is not committed").isEmpty();
@@ -107,7 +107,7 @@ class LinearizableReadsTest {
   void aFollowerDropsReads() {
     Subject a = Subject.follower(1);
 
-    a.tell(new Input.Read(7));
+    a.tell(Inputs.read(7));
 
     assertThat(a.effect(Effect.DropReads.class).tokens()).containsExactly(7L);
   }
@@ -115,7 +115,7 @@ class LinearizableReadsTest {
   @Test
   void leaderDropsWaitingReadsWhenItStepsDown() {
     Subject leader = withoutLeases();
-    leader.tell(new Input.Read(7));
+    leader.tell(Inputs.read(7));
 
     leader.tell(new Input.TermSeen(9));
 
@@ -126,7 +126,7 @@ class LinearizableReadsTest {
   void theOnlyVoterServesAtOnce() {
     Subject a = Subject.blank("a", Given.voters("a")).with(NO_LEASES).elected();
 
-    a.tell(new Input.Read(7));
+    a.tell(Inputs.read(7));
 
     assertThat(served(a)).containsExactly(7L);
   }
@@ -138,7 +138,7 @@ class LinearizableReadsTest {
   void aLeaseServesAtOnce() {
     Subject leader = Subject.leader("b", "c");
 
-    leader.after(89).tell(new Input.Read(7));
+    leader.after(89).tell(Inputs.read(7));
 
     assertThat(served(leader)).containsExactly(7L);
     assertThat(leader.effects(Effect.Send.class)).isEmpty();
@@ -149,7 +149,7 @@ class LinearizableReadsTest {
   void aLeaseEndsSoonerThanTheVotersRefusalByTheDrift() {
     Subject leader = Subject.leader("b", "c");
 
-    leader.after(90).tell(new Input.Read(7));
+    leader.after(90).tell(Inputs.read(7));
 
     assertThat(served(leader)).isEmpty();
   }
@@ -163,7 +163,7 @@ class LinearizableReadsTest {
     answers(leader, "b", sentAt);
     answers(leader, "c", sentAt);
 
-    leader.after(10).tell(new Input.Read(7));
+    leader.after(10).tell(Inputs.read(7));
 
     assertThat(served(leader)).isEmpty();
   }
@@ -174,7 +174,7 @@ class LinearizableReadsTest {
     Subject leader = Subject.leader("b", "c", "d", "e").after(90);
     answers(leader, "b", leader.now);
 
-    leader.tell(new Input.Read(7));
+    leader.tell(Inputs.read(7));
 
     assertThat(served(leader)).isEmpty();
   }
@@ -186,7 +186,7 @@ class LinearizableReadsTest {
     a.acknowledged("b");
     a.after(90).acknowledged("d");
 
-    a.tell(new Input.Read(7));
+    a.tell(Inputs.read(7));
 
     assertThat(served(a)).isEmpty();
   }
@@ -196,7 +196,7 @@ class LinearizableReadsTest {
   void thereIsNoLeaseWhereLeasesAreForbidden() {
     Subject leader = Subject.leader("b", "c").with(NO_LEASES).after(1);
 
-    leader.tell(new Input.Read(7));
+    leader.tell(Inputs.read(7));
 
     assertThat(served(leader)).isEmpty();
   }
@@ -206,14 +206,14 @@ class LinearizableReadsTest {
   void leaseIsForfeitedOnceATransferHasBegun() {
     Subject leader = Subject.leader("b", "c");
     leader.tell(new Input.Transfer(Given.id("b")));
-    leader.after(1).tell(new Input.Read(1));
+    leader.after(1).tell(Inputs.read(1));
     assertThat(served(leader)).isEmpty();
 
     leader.after(160).acknowledged("b");
     leader.acknowledged("c");
     leader.tell(new Input.Heartbeat());
     assertThat(leader.leaderRole().transfer()).as("given up").isEmpty();
-    leader.after(1).tell(new Input.Read(2));
+    leader.after(1).tell(Inputs.read(2));
 
     assertThat(served(leader)).isEmpty();
   }
@@ -222,7 +222,7 @@ class LinearizableReadsTest {
   void aLeaseFromBeforeThisMachineWasSuspendedIsVoid() {
     Subject leader = Subject.leader("b", "c").after(10);
     answers(leader, "b", leader.now);
-    leader.tell(new Input.Read(1));
+    leader.tell(Inputs.read(1));
     assertThat(served(leader)).containsExactly(1L);
 
     leader.after(1).tell(new Input.Read(2, leader.now, true));

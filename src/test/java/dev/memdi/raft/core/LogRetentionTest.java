@@ -33,7 +33,7 @@ class LogRetentionTest {
     leader.hear("b", new Message.Rejected(1, leader.progress("b").next() - 1, 0, 0, leader.now));
     leader.tell(new Input.Heartbeat());
     Log.Base taken = leader.core.log().baseAt(leader.core.commit());
-    leader.tell(new Input.SnapshotTaken(taken, CHUNKS));
+    leader.tell(Inputs.snapshotTaken(taken, CHUNKS));
     assertThat(review()).isTrue();
     return taken;
   }

@@ -53,7 +53,7 @@ final class SimulatedClients {
       }
     }
     if (random.nextInt(2) > 0) {
-      leader.tell(new Input.Read(world.nextToken()));
+      leader.tell(Inputs.read(world.nextToken()));
     }
   }
 

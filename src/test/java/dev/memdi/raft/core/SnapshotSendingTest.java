@@ -32,7 +32,7 @@ class SnapshotSendingTest {
 
   private Log.Base capture() {
     Log.Base base = leader.core.log().baseAt(leader.core.commit());
-    leader.tell(new Input.SnapshotTaken(base, CHUNKS));
+    leader.tell(Inputs.snapshotTaken(base, CHUNKS));
     return base;
   }
 
@@ -160,7 +160,7 @@ class SnapshotSendingTest {
     Log.Base early = new Log.Base(1, 1, 0, Given.voters("a", "b", "c"));
     bHasNothing();
 
-    leader.tell(new Input.SnapshotTaken(early, CHUNKS));
+    leader.tell(Inputs.snapshotTaken(early, CHUNKS));
 
     leader.effect(Effect.TakeSnapshot.class);
     assertThat(chunksSent()).isEmpty();
@@ -188,7 +188,7 @@ class SnapshotSendingTest {
     bHasNothing();
     Log.Base base = capture();
 
-    leader.tell(new Input.SnapshotTaken(base, CHUNKS + 1));
+    leader.tell(Inputs.snapshotTaken(base, CHUNKS + 1));
 
     assertThat(snapshot()).isEqualTo(new Role.SnapshotState.Ready(base, CHUNKS, 1));
   }

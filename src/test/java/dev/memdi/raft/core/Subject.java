@@ -116,7 +116,7 @@ public final class Subject {
   }
 
   StepResult becomeLeader(String... supporters) {
-    return tell(new Input.BecomeLeader(core.term(), ids(supporters)));
+    return tell(Inputs.becomeLeader(core.term(), ids(supporters)));
   }
 
   /** A leader of these and itself in whose term something is committed. */

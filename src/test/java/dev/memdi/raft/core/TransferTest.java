@@ -104,7 +104,7 @@ class TransferTest {
     leader.propose("x");
     assertThat(leader.core.log().lastIndex()).isEqualTo(2);
     leader.acknowledged("c");
-    leader.after(1).tell(new Input.Read(7));
+    leader.after(1).tell(Inputs.read(7));
     assertThat(leader.effects(Effect.ServeReads.class)).as("b may campaign yet").isEmpty();
     transferTo("c");
     assertThat(isTold("c")).isTrue();
@@ -143,7 +143,7 @@ class TransferTest {
   @Test
   void readsContinueByReadIndexMeanwhile() {
     transferTo("b");
-    leader.after(1).tell(new Input.Read(7));
+    leader.after(1).tell(Inputs.read(7));
 
     leader.acknowledged("c");
 

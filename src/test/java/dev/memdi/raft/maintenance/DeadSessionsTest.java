@@ -7,6 +7,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.ViewNodes;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.raft.core.Input;
+import dev.memdi.raft.core.Inputs;
 import dev.memdi.raft.core.Parameters;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.SafetyRules;
@@ -38,7 +39,7 @@ class DeadSessionsTest {
   @BeforeEach
   void lead() {
     step(new Input.BeginTerm(core.term(), true));
-    step(new Input.BecomeLeader(core.term(), List.of(SELF)));
+    step(Inputs.becomeLeader(core.term(), List.of(SELF)));
     commit();
     assertThat(core.isLeader()).isTrue();
   }

@@ -13,6 +13,7 @@ import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.raft.Stage;
 import dev.memdi.raft.core.Input;
+import dev.memdi.raft.core.Inputs;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.Parameters;
 import dev.memdi.raft.core.RaftCore;
@@ -129,7 +130,7 @@ class MaintenancePlanTest {
 
   private void win() {
     long term = core.term();
-    step(new Input.BecomeLeader(term, List.of(Stage.OTHER.id())));
+    step(Inputs.becomeLeader(term, List.of(Stage.OTHER.id())));
     step(new Input.Persisted(core.log().lastIndex(), term, term));
     otherAnswers();
     assertThat(core.isLeader()).isTrue();

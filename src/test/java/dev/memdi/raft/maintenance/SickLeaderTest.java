@@ -13,6 +13,7 @@ import dev.memdi.cluster.LeaderPreference;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.raft.core.Input;
+import dev.memdi.raft.core.Inputs;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.Parameters;
 import dev.memdi.raft.core.RaftCore;
@@ -60,7 +61,7 @@ class SickLeaderTest {
     plan.prefer(new LeaderPreference(true, "a", List.of()), now);
     areSick();
     step(new Input.BeginTerm(0, false));
-    step(new Input.BecomeLeader(1, List.of(B)));
+    step(Inputs.becomeLeader(1, List.of(B)));
     pass(60);
   }
 
