@@ -6,6 +6,7 @@ import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.codec.OperationCodec;
 import dev.memdi.api.codec.OutcomeCodec;
+import dev.memdi.api.jdk.Digests;
 import dev.memdi.api.resharding.ReshardingCodec;
 import dev.memdi.command.Popped;
 import dev.memdi.store.transaction.TransactionCodec;
@@ -19,7 +20,6 @@ import dev.memdi.table.layered.ReplicaStores;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,9 +150,8 @@ public final class SnapshotAssembler {
           "a chunk of format version %d; this node reads versions up to %d"
               .formatted(version, latestVersion));
     }
-    CRC32C crc = new CRC32C();
-    crc.update(chunk.array(), 0, length);
-    if ((int) crc.getValue() != new ByteReader(chunk.array(), length, Integer.BYTES).takeInt()) {
+    int crc = Digests.crc32c(chunk.array(), 0, length);
+    if (crc != new ByteReader(chunk.array(), length, Integer.BYTES).takeInt()) {
       throw new MalformedBytesException("a damaged chunk: its checksum does not match");
     }
     return new ByteReader(chunk.array(), 1, length - 1);

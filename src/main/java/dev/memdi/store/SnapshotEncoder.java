@@ -24,6 +24,7 @@ import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.OperationCodec;
 import dev.memdi.api.codec.OutcomeCodec;
+import dev.memdi.api.jdk.Digests;
 import dev.memdi.api.resharding.ReshardingCodec;
 import dev.memdi.api.resharding.ShardLifecycle;
 import dev.memdi.command.Popped;
@@ -49,7 +50,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
 import java.util.function.ObjIntConsumer;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes the chunks of a {@link ShardSnapshot} on demand. Thread-safe. */
@@ -125,9 +125,7 @@ public final class SnapshotEncoder {
       }
       rest -= section.chunks;
     }
-    CRC32C crc = new CRC32C();
-    crc.update(out.array(), 0, out.size());
-    out.putInt((int) crc.getValue());
+    out.putInt(Digests.crc32c(out.array(), 0, out.size()));
   }
 
   /**

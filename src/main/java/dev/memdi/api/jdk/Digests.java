@@ -2,8 +2,9 @@ package dev.memdi.api.jdk;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.zip.CRC32C;
 
-/** Creates the message digests that every JDK has, without a checked exception. */
+/** Creates the checksums and message digests that every JDK has, without a checked exception. */
 public final class Digests {
   private Digests() {}
 
@@ -17,6 +18,12 @@ public final class Digests {
 
   public static MessageDigest md5() {
     return named("MD5");
+  }
+
+  public static int crc32c(byte[] bytes, int offset, int length) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, offset, length);
+    return (int) crc.getValue();
   }
 
   private static MessageDigest named(String algorithm) {

@@ -5,19 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletionStage;
 
 /** An open file of a {@link Disk}. Reading is thread-safe, everything else is not. */
-public interface DiskFile extends AutoCloseable {
-  String name();
-
-  /** The length of the file in bytes. */
-  long size() throws IOException;
-
-  /**
-   * Fills {@code into} from {@code position} on.
-   *
-   * @return the number of bytes read: fewer than asked for only at the end of the file, and then
-   *     possibly 0
-   */
-  int read(ByteBuffer into, long position) throws IOException;
+public interface DiskFile extends Source {
 
   /**
    * Writes everything that remains in {@code from} to {@code position}; the file grows if needed.
@@ -37,7 +25,4 @@ public interface DiskFile extends AutoCloseable {
 
   /** Truncates the file to that length. */
   void truncate(long bytes) throws IOException;
-
-  @Override
-  void close() throws IOException;
 }

@@ -6,25 +6,18 @@ package dev.memdi.durable.disk;
  * the same bytes.
  */
 public interface Stamps {
-  Stamps OF_PEKKO =
-      new Stamps() {
-        @Override
-        public long millis(long given) {
-          return given;
-        }
-
-        @Override
-        public String writer(String given) {
-          return given;
-        }
-      };
+  Stamps OF_PEKKO = new Stamps() {};
 
   /** The time of a write, in milliseconds since 1970; {@code given} is Pekko's. */
-  long millis(long given);
+  default long millis(long given) {
+    return given;
+  }
 
   /**
    * The name of a writer: a different one for each name that Pekko gives, and always the same for
    * the same one.
    */
-  String writer(String given);
+  default String writer(String given) {
+    return given;
+  }
 }

@@ -71,7 +71,6 @@ public final class EmbeddedJournal extends AsyncWriteJournal {
     }
   }
 
-  private final Settings settings;
   private final EventsCodec codec;
   private final ActorRef writer;
   private final ActorRef reader;
@@ -80,7 +79,7 @@ public final class EmbeddedJournal extends AsyncWriteJournal {
 
   /** The constructor that Pekko calls, with the configuration section of this plugin. */
   public EmbeddedJournal(Config config) {
-    settings = Settings.from(config);
+    Settings settings = Settings.from(config);
     codec = new EventsCodec((ExtendedActorSystem) context().system());
     writer = context().actorOf(JournalWriter.props(settings), "writer");
     reader = context().actorOf(JournalReader.props(writer, settings), "reader");

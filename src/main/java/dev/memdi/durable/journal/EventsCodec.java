@@ -3,6 +3,7 @@ package dev.memdi.durable.journal;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.FrameSerializer;
 import dev.memdi.api.codec.FrameWriter;
+import dev.memdi.api.jdk.Digests;
 import dev.memdi.durable.disk.DiskSetup;
 import dev.memdi.durable.disk.Stamps;
 import dev.memdi.durable.journal.StoredEvent.StoredObject;
@@ -73,7 +74,7 @@ final class EventsCodec {
         putObject(out, event.metadata().get());
       }
     }
-    int crc = Frames.crc(out.array(), 0, out.size());
+    int crc = Digests.crc32c(out.array(), 0, out.size());
     return new Encoded(id, write.lowestSequenceNr(), write.highestSequenceNr(), out, crc);
   }
 

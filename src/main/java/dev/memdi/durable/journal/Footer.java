@@ -3,11 +3,12 @@ package dev.memdi.durable.journal;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.jdk.Digests;
+import dev.memdi.durable.disk.Source;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +58,7 @@ record Footer(long dataEnd, Map<String, Summary> summaries) {
   /** Encodes what a segment's file contains from {@code dataEnd} on. */
   static ByteWriter encode(long salt, long dataEnd, SegmentIndex index) {
     ByteWriter body = body(index);
-    int bodyCrc = Frames.crc(body.array(), 0, body.size());
+    int bodyCrc = Digests.crc32c(body.array(), 0, body.size());
     var out = new ByteWriter(body.size() + 64);
     Frames.putHead(
         out,
@@ -88,7 +89,7 @@ record Footer(long dataEnd, Map<String, Summary> summaries) {
           int start = blocks.size();
           run.entries.write(blocks);
           int length = blocks.size() - start;
-          int crc = Frames.crc(blocks.array(), start, length);
+          int crc = Digests.crc32c(blocks.array(), start, length);
           put(directory, id, run.summary(new Summary.Block(0, length, crc)));
         });
     var body = new ByteWriter(4 + directory.size() + blocks.size());
@@ -177,15 +178,14 @@ record Footer(long dataEnd, Map<String, Summary> summaries) {
   static @Nullable RecordIndex entries(Source source, Summary.Block block) throws IOException {
     byte[] bytes = new byte[block.length()];
     if (source.read(ByteBuffer.wrap(bytes), block.offset()) < bytes.length
-        || Frames.crc(bytes, 0, bytes.length) != block.crc()) {
+        || Digests.crc32c(bytes, 0, bytes.length) != block.crc()) {
       return null;
     }
     return RecordIndex.read(new ByteReader(bytes, 0, bytes.length));
   }
 
   private static int trailerCrc(long salt, long dataEnd) {
-    CRC32C crc = new CRC32C();
-    crc.update(ByteBuffer.allocate(2 * Long.BYTES).putLong(salt).putLong(dataEnd).flip());
-    return (int) crc.getValue();
+    byte[] both = ByteBuffer.allocate(2 * Long.BYTES).putLong(salt).putLong(dataEnd).array();
+    return Digests.crc32c(both, 0, both.length);
   }
 }

@@ -34,12 +34,6 @@ final class Frames {
     return (offset + ALIGNMENT - 1) & -ALIGNMENT;
   }
 
-  static int crc(byte[] bytes, int offset, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, offset, length);
-    return (int) crc.getValue();
-  }
-
   /** Appends a header, and computes its length. */
   static void putHead(ByteWriter out, long salt, RecordHeader head) {
     int start = out.size();

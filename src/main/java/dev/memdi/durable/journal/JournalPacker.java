@@ -3,6 +3,7 @@ package dev.memdi.durable.journal;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.DiskFile;
 import dev.memdi.durable.disk.SegmentName;
+import dev.memdi.durable.disk.Source;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

@@ -3,6 +3,7 @@ package dev.memdi.durable.journal;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.DiskFile;
 import dev.memdi.durable.disk.SegmentName;
+import dev.memdi.durable.disk.Source;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
@@ -146,7 +147,7 @@ final class JournalRecovery {
   }
 
   private void open(long number, String name, DiskFile file, boolean last) throws IOException {
-    Source source = SegmentName.isPacked(name) ? PackedSource.open(file) : new Source.Plain(file);
+    Source source = SegmentName.isPacked(name) ? PackedSource.open(file) : file;
     SegmentHeader header = SegmentHeader.read(source);
     if (header == null || header.number() != number) {
       withoutHeader(number, source);

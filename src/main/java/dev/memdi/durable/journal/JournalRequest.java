@@ -1,5 +1,6 @@
 package dev.memdi.durable.journal;
 
+import dev.memdi.durable.disk.Source;
 import java.util.List;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;

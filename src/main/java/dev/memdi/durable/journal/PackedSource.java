@@ -2,8 +2,11 @@ package dev.memdi.durable.journal;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
+import dev.memdi.api.jdk.BinarySearch;
+import dev.memdi.api.jdk.Digests;
 import dev.memdi.durable.compression.Zstandard;
 import dev.memdi.durable.disk.DiskFile;
+import dev.memdi.durable.disk.Source;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -63,7 +66,7 @@ final class PackedSource implements Source {
     int length = head.getInt(12);
     int packed = head.getInt(16);
     boolean intact =
-        head.getInt(CHECKED) == Frames.crc(head.array(), 0, CHECKED)
+        head.getInt(CHECKED) == Digests.crc32c(head.array(), 0, CHECKED)
             && length >= 0
             && length <= BLOCK
             && packed >= 0;
@@ -100,9 +103,9 @@ final class PackedSource implements Source {
     Arrays.fill(out, BLOCK_HEAD + packed, whole, (byte) 0);
     ByteBuffer block = ByteBuffer.wrap(out, 0, whole);
     block.putInt(MAGIC).putLong(place).putInt(length).putInt(packed);
-    block.putInt(Frames.crc(out, BLOCK_HEAD, packed));
+    block.putInt(Digests.crc32c(out, BLOCK_HEAD, packed));
     block.putInt((int) (total / Frames.ALIGNMENT));
-    block.putInt(Frames.crc(out, 0, CHECKED));
+    block.putInt(Digests.crc32c(out, 0, CHECKED));
     return block.rewind();
   }
 
@@ -152,17 +155,7 @@ final class PackedSource implements Source {
 
   /** The last block that starts at or before that offset; -1 if there is none. */
   private int indexOf(long at) {
-    int low = 0;
-    int high = blocks.size();
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      if (blocks.get(middle).place <= at) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low - 1;
+    return BinarySearch.first(0, blocks.size(), i -> blocks.get(i).place > at) - 1;
   }
 
   private void load(Block block) throws IOException {
@@ -173,7 +166,7 @@ final class PackedSource implements Source {
     byte[] packed = new byte[block.packedLength];
     file.read(ByteBuffer.wrap(packed), block.offset);
     byte[] bytes = new byte[block.length];
-    if (Frames.crc(packed, 0, packed.length) == block.crc) {
+    if (Digests.crc32c(packed, 0, packed.length) == block.crc) {
       try {
         Zstd.decompress(bytes, packed);
       } catch (ZstdException e) {

@@ -1,5 +1,7 @@
 package dev.memdi.durable.journal;
 
+import dev.memdi.api.jdk.Digests;
+import dev.memdi.durable.disk.Source;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
@@ -70,7 +72,7 @@ final class ReadAheadWindow {
     System.arraycopy(bytes, at, body, 0, known);
     ByteBuffer rest = ByteBuffer.wrap(body, known, body.length - known);
     source.read(rest, head.bodyOffset() + known);
-    boolean intact = !rest.hasRemaining() && Frames.crc(body, 0, body.length) == head.bodyCrc();
+    boolean intact = !rest.hasRemaining() && Digests.crc32c(body, 0, body.length) == head.bodyCrc();
     return intact ? body : null;
   }
 

@@ -2,6 +2,7 @@ package dev.memdi.durable.journal;
 
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.jdk.BinarySearch;
 import java.util.Arrays;
 
 /** The offsets of one persistence id's records in a segment, in order. Entries are appended. */
@@ -51,17 +52,7 @@ final class RecordIndex {
 
   /** The first entry whose last sequence number is at least {@code number}. */
   int reaching(long number) {
-    int low = 0;
-    int high = size;
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      if (last(middle) < number) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low;
+    return BinarySearch.first(0, size, i -> last(i) >= number);
   }
 
   void write(ByteWriter out) {

@@ -1,6 +1,7 @@
 package dev.memdi.durable.journal;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.durable.disk.Source;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.Iterator;

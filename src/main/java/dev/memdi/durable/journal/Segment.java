@@ -1,5 +1,6 @@
 package dev.memdi.durable.journal;
 
+import dev.memdi.durable.disk.Source;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

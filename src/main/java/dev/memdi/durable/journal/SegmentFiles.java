@@ -93,7 +93,7 @@ final class SegmentFiles {
                         lastNumber = header.number();
                         var index = new SegmentIndex();
                         long start = SegmentHeader.BYTES;
-                        var segment = new Segment(header, new Source.Plain(file), index, start);
+                        var segment = new Segment(header, file, index, start);
                         begun.accept(
                             new ActiveSegment(segment, index, file, capacity, start, start));
                       }));
@@ -170,7 +170,7 @@ final class SegmentFiles {
           long end = broken.forced();
           Segment segment = broken.segment();
           DiskFile file = disk.open(broken.file().name());
-          segment.replace(new Source.Plain(file));
+          segment.replace(file);
           segment.dataEnd(end);
           SegmentScan scan =
               SegmentScan.of(segment.source(), segment.salt(), SegmentHeader.BYTES, end, false);

@@ -3,6 +3,7 @@ package dev.memdi.durable.journal;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.durable.disk.DiskFile;
 import dev.memdi.durable.disk.SegmentName;
+import dev.memdi.durable.disk.Source;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +56,7 @@ public final class SegmentInspection {
    */
   public void inspect(DiskFile file, boolean last) throws IOException {
     boolean packed = SegmentName.isPacked(file.name());
-    Source source = packed ? PackedSource.open(file) : new Source.Plain(file);
+    Source source = packed ? PackedSource.open(file) : file;
     SegmentHeader header = SegmentHeader.read(source);
     if (header == null) {
       if (!packed && JournalRecovery.isBlank(source)) {

@@ -2,6 +2,7 @@ package dev.memdi.durable.journal;
 
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.SegmentName;
+import dev.memdi.durable.disk.Source;
 import dev.memdi.durable.journal.JournalRequest.Change;
 import java.io.IOException;
 import java.util.ArrayDeque;

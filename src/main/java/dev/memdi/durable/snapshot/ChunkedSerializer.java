@@ -5,11 +5,11 @@ import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.FrameReader;
 import dev.memdi.api.codec.FrameWriter;
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.jdk.Digests;
 import dev.memdi.durable.journal.Chunked;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.zip.CRC32C;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
@@ -47,9 +47,6 @@ public final class ChunkedSerializer extends SerializerWithStringManifest {
     public Bytes chunk(int number) {
       return all.get(number);
     }
-
-    @Override
-    public void release() {}
   }
 
   public ChunkedSerializer(ExtendedActorSystem system) {
@@ -77,7 +74,7 @@ public final class ChunkedSerializer extends SerializerWithStringManifest {
     }
     ByteBuffer bytes = ByteBuffer.allocate((int) size);
     out.writeTo(bytes);
-    bytes.putInt(crc(bytes.array(), bytes.position()));
+    bytes.putInt(Digests.crc32c(bytes.array(), 0, bytes.position()));
     return bytes.array();
   }
 
@@ -101,7 +98,7 @@ public final class ChunkedSerializer extends SerializerWithStringManifest {
           "this version knows no snapshot with the manifest '%s'".formatted(manifest));
     }
     int end = bytes.length - Integer.BYTES;
-    if (end < 0 || ByteBuffer.wrap(bytes).getInt(end) != crc(bytes, end)) {
+    if (end < 0 || ByteBuffer.wrap(bytes).getInt(end) != Digests.crc32c(bytes, 0, end)) {
       throw new SnapshotDamagedException(
           "of %d bytes".formatted(bytes.length), 0, "the checksum is wrong");
     }
@@ -137,12 +134,6 @@ public final class ChunkedSerializer extends SerializerWithStringManifest {
       throw failure;
     }
     return head.get();
-  }
-
-  static int crc(byte[] bytes, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, 0, length);
-    return (int) crc.getValue();
   }
 
   private static Chunked chunked(Object snapshot) {

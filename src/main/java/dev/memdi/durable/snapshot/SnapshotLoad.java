@@ -1,5 +1,7 @@
 package dev.memdi.durable.snapshot;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.memdi.durable.disk.DiskFile;
 import dev.memdi.durable.disk.SnapshotName;
 import dev.memdi.durable.journal.Chunked;
@@ -79,11 +81,8 @@ final class SnapshotLoad implements SnapshotWork<Optional<SnapshotLoad.Content>>
   }
 
   private Next<Optional<Content>> read(DiskFile open) throws IOException {
-    SnapshotReader from = reader;
-    SnapshotProgress.Tenths progress = tenths;
-    if (from == null || progress == null) {
-      throw new IllegalStateException("open, and yet not being read: " + open.name());
-    }
+    SnapshotReader from = requireNonNull(reader);
+    SnapshotProgress.Tenths progress = requireNonNull(tenths);
     long end = from.position() + settings.sliceBytes();
     while (from.position() < end) {
       if (!from.readOn()) {

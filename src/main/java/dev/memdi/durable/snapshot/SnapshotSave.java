@@ -1,5 +1,7 @@
 package dev.memdi.durable.snapshot;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.DiskFile;
 import dev.memdi.durable.disk.SnapshotName;
@@ -70,8 +72,8 @@ final class SnapshotSave implements SnapshotWork<SnapshotName> {
   public Next<SnapshotName> step() throws IOException {
     return switch (stage) {
       case CREATE -> create();
-      case WRITE -> write(file(), writer());
-      case VERIFY -> verify(file());
+      case WRITE -> write(requireNonNull(file), requireNonNull(writer));
+      case VERIFY -> verify(requireNonNull(file));
       case NAME -> giveName();
       case NAMED -> {
         listener.saved(snapshot.about(), size, Duration.ofNanos(System.nanoTime() - begunAt));
@@ -151,7 +153,7 @@ final class SnapshotSave implements SnapshotWork<SnapshotName> {
   }
 
   private Next<SnapshotName> giveName() throws IOException {
-    file().close();
+    requireNonNull(file).close();
     file = null;
     disk.rename(name.unfinishedFile(), name.file());
     stage = Stage.NAMED;
@@ -174,19 +176,5 @@ final class SnapshotSave implements SnapshotWork<SnapshotName> {
     } catch (IOException e) {
       reason.addSuppressed(e);
     }
-  }
-
-  private DiskFile file() {
-    if (file == null) {
-      throw new IllegalStateException("no file at stage " + stage);
-    }
-    return file;
-  }
-
-  private SnapshotWriter writer() {
-    if (writer == null) {
-      throw new IllegalStateException("no writer at stage " + stage);
-    }
-    return writer;
   }
 }

@@ -42,7 +42,4 @@ record DeltaChunks(DeltaEncoder delta, List<Page> metadata) implements Chunked.C
     }
     return out.toBytes();
   }
-
-  @Override
-  public void release() {}
 }

@@ -50,9 +50,6 @@ public final class PartitionChunks implements Chunked.Chunks {
     return last;
   }
 
-  @Override
-  public void release() {}
-
   public static Page read(Bytes chunk) {
     ByteReader in = new ByteReader(chunk);
     Page page = StatesCodec.readPage(in);

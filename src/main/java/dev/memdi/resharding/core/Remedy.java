@@ -1,6 +1,7 @@
 package dev.memdi.resharding.core;
 
 import dev.memdi.api.ByteSize;
+import dev.memdi.api.jdk.BinarySearch;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.placement.core.Space;
 import java.util.function.IntPredicate;
@@ -51,16 +52,7 @@ public record Remedy(int nodes, String text) {
 
   /** The smallest number from 1 to {@code max} that helps, if larger ones do too; otherwise 0. */
   private static int first(int max, IntPredicate helps) {
-    int low = 1;
-    int high = max + 1;
-    while (low < high) {
-      int middle = (low + high) / 2;
-      if (helps.test(middle)) {
-        high = middle;
-      } else {
-        low = middle + 1;
-      }
-    }
-    return low > max ? 0 : low;
+    int first = BinarySearch.first(1, max + 1, helps);
+    return first > max ? 0 : first;
   }
 }

@@ -3,6 +3,7 @@ package dev.memdi.durable.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.memdi.api.jdk.Digests;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.durable.disk.SegmentName;
 import dev.memdi.testing.FewerTries;
@@ -228,7 +229,7 @@ class DamagePropertyTest {
   void segmentOfANewerFormatIsRefusedAndIsNoDamage() throws IOException {
     FragileDisk disk = threeSegments();
     byte[] bytes = disk.bytes(SegmentName.plain(3));
-    ByteBuffer.wrap(bytes).putInt(8, 2).putInt(28, Frames.crc(bytes, 0, 28));
+    ByteBuffer.wrap(bytes).putInt(8, 2).putInt(28, Digests.crc32c(bytes, 0, 28));
 
     Throwable failure = new LogDriver(disk, SEGMENT).highest("a").failure();
 

@@ -8,6 +8,7 @@ import dev.memdi.durable.disk.DiskSetup;
 import dev.memdi.durable.disk.ObservedWrites;
 import dev.memdi.durable.disk.SegmentName;
 import dev.memdi.durable.disk.SnapshotName;
+import dev.memdi.durable.disk.Source;
 import dev.memdi.durable.disk.Stamps;
 import dev.memdi.testing.Await;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,7 @@
 package dev.memdi.durable.journal;
 
 import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.jdk.Digests;
 import dev.memdi.durable.disk.Disk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -114,7 +115,8 @@ final class LogDriver {
   static EventsCodec.Encoded events(String id, long first, long last, String text) {
     var body = new ByteWriter();
     body.putRaw(text.getBytes(StandardCharsets.UTF_8), 0, text.length());
-    return new EventsCodec.Encoded(id, first, last, body, Frames.crc(body.array(), 0, body.size()));
+    return new EventsCodec.Encoded(
+        id, first, last, body, Digests.crc32c(body.array(), 0, body.size()));
   }
 
   Outcome<org.apache.pekko.Done> queue(boolean mayWait, EventsCodec.Encoded... events) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.jdk.Digests;
 import dev.memdi.durable.journal.Chunked;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
@@ -132,7 +133,7 @@ class ChunkedSerializerTest {
 
   private static void seal(byte[] bytes) {
     int end = bytes.length - Integer.BYTES;
-    ByteBuffer.wrap(bytes).putInt(end, ChunkedSerializer.crc(bytes, end));
+    ByteBuffer.wrap(bytes).putInt(end, Digests.crc32c(bytes, 0, end));
   }
 
   private static byte[] write(Chunked snapshot) {

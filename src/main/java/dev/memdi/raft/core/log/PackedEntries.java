@@ -1,5 +1,6 @@
 package dev.memdi.raft.core.log;
 
+import dev.memdi.api.jdk.BinarySearch;
 import java.util.Arrays;
 import java.util.List;
 
@@ -49,17 +50,8 @@ final class PackedEntries {
 
   /** The position of the entry that covers {@code index}. There must be one. */
   int covering(long index) {
-    int low = 0;
-    int high = blocks.length - 1;
-    while (low < high) {
-      int middle = (low + high + 1) >>> 1;
-      if (blocks[middle].first() <= index) {
-        low = middle;
-      } else {
-        high = middle - 1;
-      }
-    }
-    return sizeBefore(low) + blocks[low].covering(index);
+    int block = BinarySearch.first(1, blocks.length, i -> blocks[i].first() > index) - 1;
+    return sizeBefore(block) + blocks[block].covering(index);
   }
 
   /** The size of the entries from {@code position} on, in bytes. */
