@@ -51,6 +51,7 @@ import dev.memdi.node.startup.NodeAccess;
 import dev.memdi.node.startup.NodeConfig;
 import dev.memdi.node.startup.PekkoVersion;
 import dev.memdi.node.storage.DataClaim;
+import dev.memdi.node.storage.KeyspaceRecords;
 import dev.memdi.node.storage.LogReserve;
 import dev.memdi.node.storage.StorageCheck;
 import dev.memdi.node.storage.StoredKeyspaces;
@@ -171,7 +172,8 @@ public final class Memdi implements Extension {
             .start(
                 safety,
                 storeRules,
-                onDisk.keyspaces().records(onDisk.data(), board::created, board::dropped),
+                new KeyspaceRecords(
+                    onDisk.keyspaces(), onDisk.data(), board::created, board::dropped),
                 engines);
     this.routers = parts.routers().andInternal(board::keyspaceOf);
     this.questions = new PendingWatchPolls(routers);

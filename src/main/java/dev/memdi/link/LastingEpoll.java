@@ -15,12 +15,7 @@ import io.netty.channel.epoll.EpollIoOps;
  * request then fails, and the channel is closed. A client that has closed its sending side would
  * lose its answers.
  */
-final class LastingEpoll implements IoHandler {
-  private final IoHandler epoll;
-
-  private LastingEpoll(IoHandler epoll) {
-    this.epoll = epoll;
-  }
+record LastingEpoll(IoHandler epoll) implements IoHandler {
 
   static IoHandlerFactory newFactory() {
     IoHandlerFactory factory = EpollIoHandler.newFactory();

@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -76,12 +75,7 @@ public final class LoopExecutor extends ExecutorServiceConfigurator {
 
   @Override
   public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory ofSystem) {
-    return new ExecutorServiceFactory() {
-      @Override
-      public ExecutorService createExecutorService() {
-        return new EventLoops(threads, id, errorHandler(ofSystem));
-      }
-    };
+    return () -> new EventLoops(threads, id, errorHandler(ofSystem));
   }
 
   /**

@@ -16,7 +16,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * and the stores, and stops itself when nothing is left.
  */
 final class DroppedReplica extends Actor<ShardReplica.Command> {
-
   private final ReplicaContext replica;
   private final LogDiscard removal;
   private boolean removing;

@@ -39,7 +39,6 @@ import org.apache.pekko.actor.typed.Terminated;
  * </pre>
  */
 final class RecoveringReplica extends Actor<ShardReplica.Command> {
-
   /** The state of a log, and the actor that loads its snapshot. */
   private record Loading(DurableState state, ActorRef<SnapshotLoader.Next> loader) {}
 

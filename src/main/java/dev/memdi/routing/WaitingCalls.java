@@ -41,7 +41,6 @@ import org.jspecify.annotations.Nullable;
  * ScriptedKeys} go to a coordinator too.
  */
 final class WaitingCalls {
-
   private static final class Waiter {
     final BlockingCall call;
     final long sinceNanos;

@@ -7,9 +7,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** Delivers answers to requesters, which may be on other nodes and may get large ones. */
 public interface AnswerDelivery {
-  /** Uses ordinary messages, for answers that are small or stay on this node. */
-  AnswerDelivery DIRECT = AnswerDelivery::tell;
-
   /** Sends a message of about {@code sizeEstimate} bytes. */
   <T> void deliver(ActorRef<T> to, T message, int sizeEstimate);
 
@@ -24,9 +21,5 @@ public interface AnswerDelivery {
   /** Tells a requester of slow steps, if its release knows such a report. */
   default void reportSlow(ActorRef<Answers> to, int shard, List<Answers.SlowStep> steps) {
     deliver(to, Answers.ofSlowSteps(shard, steps), 32 * steps.size());
-  }
-
-  private static <T> void tell(ActorRef<T> to, T message, int sizeEstimate) {
-    to.tell(message);
   }
 }

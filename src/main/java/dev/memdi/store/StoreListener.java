@@ -6,8 +6,6 @@ import java.util.function.Supplier;
 
 /** Observes a store, on the store's own thread, for metrics and simulation. */
 public interface StoreListener {
-  StoreListener NONE = new StoreListener() {};
-
   /** An entry is about to be applied; {@code state} is read-only. */
   default void applying(StateMachine state) {}
 

@@ -13,7 +13,6 @@ import dev.memdi.api.Result;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
-import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.command.StringView;
 import dev.memdi.store.history.Causes;
@@ -66,12 +65,7 @@ final class WriteExecutor {
     this.steps = new StepExecutor(rules, transaction, this, scripts);
   }
 
-  /** Executes {@code write} at the log index {@code atIndex}, stamped {@code atStamp}. */
-  Outcome execute(Operation.Write write, WriteBounds within, long atIndex, long atStamp) {
-    return execute(write, within, true, Allowance.ANY, atIndex, atStamp);
-  }
-
-  /** Executes a write with the rules that its {@link LoggedCommand.Client} names. */
+  /** Executes a write at an index and a stamp, by the rules of its {@link LoggedCommand.Client}. */
   Outcome execute(
       Operation.Write write,
       WriteBounds within,

@@ -22,8 +22,8 @@ import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Payload;
 import dev.memdi.raft.request.OfferedEntries;
-import dev.memdi.store.AnswerDelivery;
 import dev.memdi.store.CommittedEntry;
+import dev.memdi.store.DirectDelivery;
 import dev.memdi.store.IndexHosts;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.Store;
@@ -65,11 +65,11 @@ class DirectReadsTest {
               StoreBounds.DEFAULT,
               Optional.empty(),
               burst -> {},
-              AnswerDelivery.DIRECT,
+              new DirectDelivery(),
               Optional.empty(),
               publishedTable,
               IndexHosts.unused(clock),
-              StoreListener.NONE));
+              new StoreListener() {}));
   private RaftCore core =
       RaftCore.blank(
           Stage.SELF.id(),

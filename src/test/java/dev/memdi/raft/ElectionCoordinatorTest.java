@@ -21,7 +21,6 @@ import dev.memdi.raft.core.log.Member;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.raft.environment.BootstrapGate;
 import dev.memdi.raft.environment.CacheBudget;
-import dev.memdi.raft.environment.ExecListener;
 import dev.memdi.raft.environment.MovePace;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.ReplicaListener;
@@ -208,7 +207,7 @@ class ElectionCoordinatorTest {
         /* revisions= */ Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        ExecListener.NONE,
+        (_, _, _) -> {},
         new UnreadyIndexes());
   }
 }

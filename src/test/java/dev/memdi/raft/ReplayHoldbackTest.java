@@ -11,8 +11,8 @@ import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.core.log.Payload;
-import dev.memdi.store.AnswerDelivery;
 import dev.memdi.store.CommittedEntry;
+import dev.memdi.store.DirectDelivery;
 import dev.memdi.store.IndexHosts;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.Store;
@@ -40,11 +40,11 @@ class ReplayHoldbackTest {
               StoreBounds.DEFAULT,
               Optional.empty(),
               _ -> {},
-              AnswerDelivery.DIRECT,
+              new DirectDelivery(),
               Optional.empty(),
               table,
               IndexHosts.unused(new Stage.HandClock()),
-              StoreListener.NONE));
+              new StoreListener() {}));
 
   @Test
   void followerAcknowledgesNothingWhileItReplaysItsLog() {

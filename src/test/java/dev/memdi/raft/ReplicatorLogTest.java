@@ -27,8 +27,8 @@ import dev.memdi.raft.core.log.Payload;
 import dev.memdi.raft.environment.ReplicaBudget;
 import dev.memdi.raft.environment.ReplicaListener;
 import dev.memdi.raft.storage.LogEvent;
-import dev.memdi.store.AnswerDelivery;
 import dev.memdi.store.CommittedEntry;
+import dev.memdi.store.DirectDelivery;
 import dev.memdi.store.IndexHosts;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.ShardSnapshot;
@@ -107,11 +107,11 @@ class ReplicatorLogTest {
                 StoreBounds.DEFAULT,
                 Optional.empty(),
                 burst -> {},
-                AnswerDelivery.DIRECT,
+                new DirectDelivery(),
                 Optional.empty(),
                 new PublishedTable(),
                 IndexHosts.unused(new Stage.HandClock()),
-                StoreListener.NONE));
+                new StoreListener() {}));
     List<CommittedEntry> entries = new ArrayList<>();
     for (long i = 1; i <= index; i++) {
       entries.add(CommittedEntry.empty(i, 0));

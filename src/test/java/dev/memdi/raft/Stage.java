@@ -19,7 +19,6 @@ import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.raft.environment.BootstrapGate;
 import dev.memdi.raft.environment.CacheBudget;
-import dev.memdi.raft.environment.ExecListener;
 import dev.memdi.raft.environment.GroupCommit;
 import dev.memdi.raft.environment.ManualScheduler;
 import dev.memdi.raft.environment.MovePace;
@@ -141,7 +140,7 @@ public final class Stage {
         /* revisions= */ Optional.empty(),
         log,
         Optional.empty(),
-        ExecListener.NONE,
+        (_, _, _) -> {},
         new UnreadyIndexes());
   }
 

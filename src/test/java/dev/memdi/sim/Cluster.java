@@ -5,13 +5,13 @@ import static dev.memdi.api.EngineNames.MEMORY;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.admin.MembershipActions;
+import dev.memdi.admin.StoredData;
 import dev.memdi.admin.StubReport;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
-import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Seats;
@@ -30,6 +30,7 @@ import dev.memdi.node.catalog.CatalogActors;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.node.storage.CatalogFiles;
 import dev.memdi.node.storage.KeyspaceRecords;
+import dev.memdi.node.storage.StoredKeyspaces;
 import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.raft.Replicator;
 import dev.memdi.raft.core.RaftCore;
@@ -123,7 +124,7 @@ final class Cluster {
   private final TreeMap<NodeId, Integer> levels = new TreeMap<>();
   private final TreeMap<String, Settings> ownSettings = new TreeMap<>();
   private final TreeMap<String, CatalogFiles> catalogFiles = new TreeMap<>();
-  private final Map<CatalogFiles, KeyspaceRecords> notes = new HashMap<>(); // on the same disk
+  private final Map<CatalogFiles, CreatedKeyspaces> notes = new HashMap<>(); // on the same disk
   private final TreeMap<String, DataMemory> memories = new TreeMap<>();
   private final TreeMap<String, MemoryAccount> lenders = new TreeMap<>();
   private final TreeMap<String, Life> lives = new TreeMap<>();
@@ -263,7 +264,7 @@ final class Cluster {
         /* cpuLoad= */ () -> -1,
         new NoMembership(),
         DirectTransport.NONE,
-        storedCatalog(machine).map(this::records).orElse(KeyspaceRecords.NONE),
+        records(storedCatalog(machine)),
         /* orderlyStart= */ hasCatalog, // otherwise all initial voters compete, which is harder
         hasCatalog,
         storedCatalog(machine),
@@ -338,28 +339,16 @@ final class Cluster {
   }
 
   /** Without a catalog, a test gives a restarted node its keyspaces. */
-  private KeyspaceRecords records(CatalogFiles disk) {
-    return hasCatalog ? notes.computeIfAbsent(disk, _ -> new KeptRecords()) : KeyspaceRecords.NONE;
-  }
-
-  private static final class KeptRecords implements KeyspaceRecords {
-    private CreatedKeyspaces noted = CreatedKeyspaces.NONE;
-
-    @Override
-    public CreatedKeyspaces load() {
-      return noted;
-    }
-
-    @Override
-    public void save(CreatedKeyspaces keyspaces) {
-      noted = CreatedKeyspaces.parse(keyspaces.toString());
-    }
-
-    @Override
-    public void dropped(Keyspace keyspace) {}
-
-    @Override
-    public void starting(Keyspace keyspace) {}
+  private KeyspaceRecords records(Optional<CatalogFiles> files) {
+    Optional<CatalogFiles> disk = files.filter(_ -> hasCatalog);
+    var stored =
+        new StoredKeyspaces(
+            disk.map(
+                it -> keyspaces -> notes.put(it, CreatedKeyspaces.parse(keyspaces.toString()))),
+            disk.map(notes::get).orElse(CreatedKeyspaces.NONE),
+            Optional.empty(),
+            Optional.empty());
+    return new KeyspaceRecords(stored, StoredData.Source.NONE, _ -> {}, _ -> {});
   }
 
   /** These files survive restarts of the node, as long as its disk does. */
@@ -748,7 +737,7 @@ final class Cluster {
 
   /** The keyspaces and generations that a machine has noted on its disk. */
   CreatedKeyspaces notes(SimNode machine) {
-    return records(catalogFiles(machine.name())).load();
+    return records(Optional.of(catalogFiles(machine.name()))).load();
   }
 
   Bug bug() {

@@ -118,7 +118,7 @@ class IndexFeedTest {
             StoreBounds.DEFAULT.withHistoryBytes(0).withAnswerLimit(() -> answerBytes),
             engine,
             KeyspaceUse.unlimited(),
-            AnswerDelivery.DIRECT,
+            new DirectDelivery(),
             clock ->
                 new IndexHost(
                     "a",
@@ -574,7 +574,7 @@ class IndexFeedTest {
   /** Copies the present store into a loading one, which becomes the present one. */
   private final class Copy {
     private final TestStore source = store;
-    private final LoadPage page = new LoadPage(0);
+    private final LoadPage page = new LoadPage(0, _ -> {});
     private final TableFeed feed = new TableFeed(() -> LIMIT);
     private final TableCopy rows =
         new TableCopy(

@@ -8,6 +8,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandContext;
 import dev.memdi.command.DataCommand;
@@ -119,7 +120,7 @@ class KeyUsesPropertyTest {
   private void check(Operation.Write write) {
     read.clear();
     written.clear();
-    executor.execute(write, WriteBounds.WIDEST, ++index, 0);
+    executor.execute(write, WriteBounds.WIDEST, true, Allowance.ANY, ++index, 0);
     assertThat(read).as("read by %s", write).allMatch(key -> declares(write, key, false));
     assertThat(written).as("written by %s", write).allMatch(key -> declares(write, key, true));
     assertThat(write.keys()).as("named by %s", write).allMatch(key -> declares(write, key, false));

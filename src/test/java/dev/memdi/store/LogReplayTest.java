@@ -122,11 +122,11 @@ class LogReplayTest {
             StoreBounds.DEFAULT.withLoopWork(100),
             Optional.empty(),
             _ -> {},
-            AnswerDelivery.DIRECT,
+            new DirectDelivery(),
             Optional.empty(),
             table,
             IndexHosts.unused(new SystemClock()),
-            StoreListener.NONE));
+            new StoreListener() {}));
   }
 
   private static List<CommittedEntry> log(int first) {

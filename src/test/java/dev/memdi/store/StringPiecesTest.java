@@ -16,6 +16,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.OrderedCells;
@@ -191,7 +192,9 @@ class StringPiecesTest {
     var bounds = new WriteBounds(1 << 30, 1 << 30, 1 << 30, WriteBounds.Room.FREE);
     for (int index = 1; index <= 9; index++) {
       values.add(Bytes.utf8("" + index).concat(Bytes.wrap(ones(1_000_000))));
-      var _ = writes.execute(Operation.Set.of(KEY, values.getLast()), bounds, index, 0);
+      var _ =
+          writes.execute(
+              Operation.Set.of(KEY, values.getLast()), bounds, true, Allowance.ANY, index, 0);
       history.trim();
     }
 
@@ -210,8 +213,10 @@ class StringPiecesTest {
     History history = new History(128 << 20, 1, StoreRules.SOUND);
     WriteExecutor writes = new WriteExecutor(StoreRules.SOUND, table, history);
     var bounds = new WriteBounds(1 << 30, 1 << 30, 1 << 30, WriteBounds.Room.FREE);
-    var _ = writes.execute(Operation.Set.of(KEY, Bytes.wrap(ones(5_000_000))), bounds, 1, 0);
-    var _ = writes.execute(Operation.Delete.of(KEY), bounds, 2, 0);
+    var _ =
+        writes.execute(
+            Operation.Set.of(KEY, Bytes.wrap(ones(5_000_000))), bounds, true, Allowance.ANY, 1, 0);
+    var _ = writes.execute(Operation.Delete.of(KEY), bounds, true, Allowance.ANY, 2, 0);
     history.trim();
 
     OrderedCells cells = table.elements().cells();

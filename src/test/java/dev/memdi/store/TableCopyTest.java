@@ -362,7 +362,7 @@ class TableCopyTest {
       targets.forEach(target -> target.log.apply(new ReshardingMessage.BeginLoading().operation()));
       for (Shard source : sources) {
         TableCopy.targets(copies.size(), from, to)
-            .forEach(target -> source.pages.put(target, new LoadPage(SHIFT)));
+            .forEach(target -> source.pages.put(target, new LoadPage(SHIFT, _ -> {})));
         copies.add(new TableCopy(to, source.pages, pageBytes, ReshardingRules.ALL));
       }
     }

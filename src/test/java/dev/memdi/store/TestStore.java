@@ -63,7 +63,7 @@ final class TestStore {
   }
 
   TestStore(StoreRules rules, StoreBounds settings, Optional<ReplicaStores> engine) {
-    this(rules, settings, engine, KeyspaceUse.unlimited(), AnswerDelivery.DIRECT);
+    this(rules, settings, engine, KeyspaceUse.unlimited(), new DirectDelivery());
   }
 
   TestStore(
@@ -92,7 +92,7 @@ final class TestStore {
         StoreBounds.DEFAULT,
         Optional.empty(),
         KeyspaceUse.unlimited(),
-        AnswerDelivery.DIRECT,
+        new DirectDelivery(),
         IndexHosts::unused,
         Optional.of(session));
   }

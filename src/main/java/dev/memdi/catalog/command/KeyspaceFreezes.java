@@ -7,13 +7,13 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.codec.FreezeChange.Kind;
+import dev.memdi.api.jdk.Futures;
 import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -54,8 +54,7 @@ record KeyspaceFreezes(Routers routers, Duration timeout) {
   private CompletionStage<Verdict> change(List<Router> all, FreezeChange change, String done) {
     CompletionStage<Verdict> verdict = answer(new Verdict.Accepted(done));
     for (Router router : all) {
-      CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-      router.freeze(change, timeout, outcome::complete);
+      var outcome = Futures.<Outcome>of(then -> router.freeze(change, timeout, then));
       verdict = verdict.thenCombine(outcome, (before, own) -> verdict(before, router, own));
     }
     return verdict;

@@ -8,6 +8,8 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.cluster.actor.Actor;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.Collections;
@@ -23,7 +25,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** Finds out whether the catalog has a leader, and which revision each node has cached. */
-final class CatalogStatusQuery {
+final class CatalogStatusQuery extends Actor<CatalogStatusQuery.Command> {
   sealed interface Command {}
 
   private record Answered(GenerationMessage.Answer answer) implements Command {}
@@ -93,6 +95,7 @@ final class CatalogStatusQuery {
 
   private CatalogStatusQuery(
       ActorContext<Command> context, Context around, Consumer<Findings> whenDone) {
+    super(context);
     this.around = around;
     this.whenDone = whenDone;
     ActorRef<GenerationMessage.Answer> replies =
@@ -100,30 +103,27 @@ final class CatalogStatusQuery {
     for (ClusterView.Node node : around.reached()) {
       around.nodes().apply(node.address()).tell(new GenerationMessage.Ask(0, replies));
     }
-    ActorRef<Command> self = context.getSelf();
-    around
-        .running()
-        .ifPresentOrElse(running -> askCatalog(running, self), () -> answers = Optional.of(false));
+    around.running().ifPresentOrElse(this::askCatalog, () -> answers = Optional.of(false));
   }
 
   /** {@code whenDone} runs on this actor's thread. */
   static Behavior<Command> create(Context around, Consumer<Findings> whenDone) {
-    return Behaviors.withTimers(timers -> {
+    return TimedActor.setup((context, timers) -> {
       timers.startSingleTimer(new Timeout(), LASTS);
-      return Behaviors.setup(context ->
-          Behaviors.receiveMessage(new CatalogStatusQuery(context, around, whenDone)::on));
+      return new CatalogStatusQuery(context, around, whenDone);
     });
   }
 
-  private static void askCatalog(Generations.Started running, ActorRef<Command> self) {
+  private void askCatalog(Generations.Started running) {
     running
         .router()
         .submit(
             Router.ownRequest(new Operation.Get(ClusterCatalog.CLUSTER), CATALOG_ANSWERS_IN),
-            outcome -> self.tell(new CatalogRead(outcome)));
+            outcome -> tellSelf(new CatalogRead(outcome)));
   }
 
-  private Behavior<Command> on(Command command) {
+  @Override
+  protected Behavior<Command> on(Command command) {
     boolean isLate = false;
     switch (command) {
       case Answered(GenerationMessage.State answer) -> states.put(answer.node(), answer);

@@ -3,6 +3,7 @@ package dev.memdi.cluster.transport;
 import com.typesafe.config.Config;
 import dev.memdi.api.codec.FrameSerializer;
 import dev.memdi.api.codec.MessageCopies;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Reservation;
 import dev.memdi.memory.Use;
@@ -19,7 +20,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * transport has a separate stream for large messages, and selects it by the path of the receiver.
  * That is this actor, at {@link #PATH} on every node. It also runs both ends of {@link Transfers}.
  */
-public final class LargeMessageReceiver {
+public final class LargeMessageReceiver extends TimedActor<LargeMessageReceiver.Command> {
   /** The actor's name. Its parent is the system actor {@code memdi}. */
   public static final String NAME = "bulk";
 
@@ -66,7 +66,6 @@ public final class LargeMessageReceiver {
 
   private final ActorSystem<?> system;
   private final ActorRef<Command> self;
-  private final TimerScheduler<Command> timers;
   private final ActorRefResolver resolver;
   private final Serialization serialization;
   private final Transfers transfers;
@@ -77,10 +76,10 @@ public final class LargeMessageReceiver {
 
   private LargeMessageReceiver(
       ActorContext<Command> context, TimerScheduler<Command> timers, String writeManifest) {
+    super(context, timers);
     this.writeManifest = writeManifest;
     this.system = context.getSystem();
     this.self = context.getSelf();
-    this.timers = timers;
     this.resolver = ActorRefResolver.get(system);
     this.serialization = SerializationExtension.get(Adapter.toClassic(system));
     this.transfers = Transfers.of(system);
@@ -95,7 +94,7 @@ public final class LargeMessageReceiver {
 
   /** {@code writeManifest} marks new writes, which wait while earlier ones fill the memory. */
   public static Behavior<Command> create(String writeManifest) {
-    return Behaviors.setup(context -> {
+    return setup((context, timers) -> {
       if (!isConfigured(context.getSystem().settings().config())) {
         LOG.warn(
             "{} lacks {}, so large values do not reach other nodes: include"
@@ -103,12 +102,12 @@ public final class LargeMessageReceiver {
             DESTINATIONS,
             PATH);
       }
-      return Behaviors.withTimers(timers ->
-          Behaviors.receiveMessage(new LargeMessageReceiver(context, timers, writeManifest)::on));
+      return new LargeMessageReceiver(context, timers, writeManifest);
     });
   }
 
-  private Behavior<Command> on(Command command) {
+  @Override
+  protected Behavior<Command> on(Command command) {
     switch (command) {
       case LargeMessage<?> large -> large.deliver(resolver);
       case FragmentSender.Send send -> sender.add(send);
@@ -122,10 +121,10 @@ public final class LargeMessageReceiver {
       }
     }
     paid.set(2 * receiver.heldBytes()); // decoding will copy them
-    if (!(sender.isIdle() && receiver.isIdle()) && !timers.isTimerActive(Tick.class)) {
-      timers.startSingleTimer(Tick.class, new Tick(), TICK);
+    if (!(sender.isIdle() && receiver.isIdle())) {
+      scheduleOnce(new Tick(), TICK);
     }
-    return Behaviors.same();
+    return this;
   }
 
   private final class Host implements FragmentHost {

@@ -6,7 +6,6 @@ import java.util.concurrent.CompletionStage;
 
 /** An open file of a {@link Disk}. Reading is thread-safe, everything else is not. */
 public interface DiskFile extends Source {
-
   /**
    * Writes everything that remains in {@code from} to {@code position}; the file grows if needed.
    * After an exception, any part of it may have been written.

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * Only if the settings allow it is the next older snapshot tried.
  */
 final class SnapshotLoad implements SnapshotWork<Optional<SnapshotLoad.Content>> {
-
   /** A loaded snapshot: its head as bytes, and its chunks, which are still on disk. */
   record Content(SnapshotHeader.WithHead snapshot, Optional<Chunked.Chunks> chunks) {}
 

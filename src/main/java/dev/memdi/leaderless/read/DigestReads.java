@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * replicas if enough other nodes have the same digests. One message covers all partitions. If a
  * digest differs or is late, the partition does a full quorum read with read repair.
  */
-public final class DigestReads {
+public final class DigestReads extends TimedActor<DigestReads.Command> {
   public sealed interface Command permits DigestMessage, Read, ViewChanged, Flush, Review, Drop {}
 
   /**
@@ -97,8 +97,6 @@ public final class DigestReads {
   private record Sent(String node, long at, List<Waiting> reads) {}
 
   private final Parts parts;
-  private final ActorRef<Command> self;
-  private final TimerScheduler<Command> timers;
   private final Map<String, String> addresses = new HashMap<>();
   private final Map<String, Long> lateAt = new HashMap<>();
   private final Map<String, Batch> gathered = new TreeMap<>();
@@ -108,17 +106,15 @@ public final class DigestReads {
   private long last;
   private boolean dropped;
 
-  private DigestReads(ActorRef<Command> self, TimerScheduler<Command> timers, Parts parts) {
-    this.self = self;
-    this.timers = timers;
+  private DigestReads(ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
+    super(context, timers);
     this.parts = parts;
     // responses to an earlier incarnation may still arrive
     this.last = parts.self().incarnation() & Long.MAX_VALUE;
   }
 
   public static Behavior<Command> create(Parts parts) {
-    return TimedActor.setup((context, timers) ->
-        Behaviors.receiveMessage(new DigestReads(context.getSelf(), timers, parts)::on));
+    return setup((context, timers) -> new DigestReads(context, timers, parts));
   }
 
   /** Whether a request may be for this. */
@@ -130,7 +126,8 @@ public final class DigestReads {
         && request.timeout().compareTo(QuorumReads.LATE.multipliedBy(5)) > 0;
   }
 
-  private Behavior<Command> on(Command command) {
+  @Override
+  protected Behavior<Command> on(Command command) {
     switch (command) {
       case Read read -> begin(read);
       case DigestMessage.DigestRequest request -> answer(request);
@@ -180,7 +177,7 @@ public final class DigestReads {
         new DigestMessage.Digest(
             read.partition(), draft.quorum().epoch(), replicaCount, draft.keys(), draft.digest());
     if (gathered.isEmpty()) {
-      self.tell(new Flush()); // once the rest of the mailbox was handled
+      tellSelf(new Flush()); // once the rest of the mailbox was handled
     }
     for (String node : nodes) {
       Batch batch =
@@ -228,13 +225,7 @@ public final class DigestReads {
               address, new DigestMessage.DigestRequest(parts.self().name(), last, batch.digests()));
     });
     gathered.clear();
-    reviewLater();
-  }
-
-  private void reviewLater() {
-    if (!timers.isTimerActive(Review.class)) {
-      timers.startSingleTimer(Review.class, new Review(), QuorumReads.LATE);
-    }
+    scheduleOnce(new Review(), QuorumReads.LATE);
   }
 
   private void answer(DigestMessage.DigestRequest request) {
@@ -290,7 +281,7 @@ public final class DigestReads {
       question.reads().forEach(this::readFromOthers);
     }
     if (!sent.isEmpty() || !lateAt.isEmpty()) {
-      reviewLater();
+      scheduleOnce(new Review(), QuorumReads.LATE);
     }
   }
 }

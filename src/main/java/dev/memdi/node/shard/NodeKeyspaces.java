@@ -415,7 +415,7 @@ public final class NodeKeyspaces {
         gone.add(keyspace.first());
         present.partitions.ifPresent(partitions -> {
           leaderless.ended(partitions);
-          records.dropped(keyspace);
+          records.dropped().accept(keyspace);
         });
         parts.engines().dropped(present.created);
         changed = true;

@@ -92,7 +92,7 @@ public final class ShardedKeyspace {
     if (created.isEmpty() && held().noneMatch(ShardGeneration.of(initial)::equals)) {
       // the board begins with the configured shards
       parts.board().shardStates().set(initial, ShardState.DROPPED);
-      parts.keyspaceRecords().dropped(initial);
+      parts.keyspaceRecords().dropped().accept(initial);
     }
   }
 
@@ -304,7 +304,7 @@ public final class ShardedKeyspace {
                 new CreatedKeyspace(initial, first.initialVoters()).withEngine(first.engine())));
     parts.board().shardStates().set(keyspace, stateOf(generation));
     if (keyspace.isCreated()) {
-      parts.keyspaceRecords().starting(keyspace);
+      parts.keyspaceRecords().starting().accept(keyspace);
       announce(host.events().actor().getLog(), keyspace);
     }
     host.spawner().followPolicy(initial, actors.use);
@@ -374,7 +374,7 @@ public final class ShardedKeyspace {
       hold(running.keySet().stream());
       host.leaders().forget(generation.keyspace);
       host.spawner().copies().dropped(ShardGeneration.of(generation.keyspace));
-      parts.keyspaceRecords().dropped(generation.keyspace);
+      parts.keyspaceRecords().dropped().accept(generation.keyspace);
     }
     return !deleted.isEmpty();
   }

@@ -1,13 +1,10 @@
 package dev.memdi.node.storage;
 
-import dev.memdi.admin.StoredData;
-import dev.memdi.api.Keyspace;
 import dev.memdi.api.KeyspaceLayout;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.durable.DataDirectory;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -68,54 +65,5 @@ public record StoredKeyspaces(
     return KeyspaceConflict.name(found, isConfigured)
         .map(name ->
             "keyspace %s was created at run time: remove it from memdi.keyspaces".formatted(name));
-  }
-
-  /**
-   * @param configured the data of the keyspaces that are or were in the configuration
-   * @param starting called before the node starts the shards of a keyspace
-   * @param dropped called when it has no data of a keyspace any more
-   */
-  public KeyspaceRecords records(
-      StoredData.Source configured, Consumer<Keyspace> starting, Consumer<Keyspace> dropped) {
-    return new KeyspaceRecords() {
-      @Override
-      public CreatedKeyspaces load() {
-        return found;
-      }
-
-      @Override
-      public void save(CreatedKeyspaces keyspaces) throws IOException {
-        if (place.isPresent()) {
-          place.get().save(keyspaces);
-        }
-      }
-
-      @Override
-      public boolean isDurable() {
-        return place.map(Place::isDurable).orElse(true);
-      }
-
-      @Override
-      public boolean hadKeyspace(String name) {
-        return layout.stream()
-            .flatMap(had -> had.parts().stream())
-            .anyMatch(part -> part.name().equals(name));
-      }
-
-      @Override
-      public StoredData.Source configured() {
-        return configured;
-      }
-
-      @Override
-      public void starting(Keyspace keyspace) {
-        starting.accept(keyspace);
-      }
-
-      @Override
-      public void dropped(Keyspace keyspace) {
-        dropped.accept(keyspace);
-      }
-    };
   }
 }

@@ -9,10 +9,6 @@ package dev.memdi.placement.core;
  */
 public record CatalogShard(
     int number, int replicas, boolean onDisk, ShardAssignment assignment, String staysOn) {
-  public CatalogShard(int number, int replicas, boolean onDisk, ShardAssignment assignment) {
-    this(number, replicas, onDisk, assignment, "");
-  }
-
   public CatalogShard {
     if (replicas < 1) {
       throw new IllegalArgumentException("shard %d with %d replicas".formatted(number, replicas));

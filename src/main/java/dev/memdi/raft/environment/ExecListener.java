@@ -7,9 +7,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** Takes the requests that a leader passes to its shard's coordinator in place of the log. */
 public interface ExecListener {
-  /** For a replica without a coordinator. */
-  ExecListener NONE = (_, _, _) -> {};
-
   /** The burst has {@link Operation.Exec}s, and has arrived at that shard time. */
   void arrived(Burst burst, long shardTime, ActorRef<Answers> replyTo);
 }

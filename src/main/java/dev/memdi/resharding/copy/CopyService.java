@@ -84,9 +84,6 @@ public final class CopyService {
             worker.execute(() ->
                 List.copyOf(service.attempts.values()).forEach(attempt -> attempt.nodeLeft(node)));
           }
-
-          @Override
-          public void greet(NodeId node) {}
         });
     return service;
   }

@@ -37,9 +37,6 @@ public final class CommandSubmission {
    */
   public record Recipient(
       boolean redelivers, BooleanSupplier isGone, Pacing pacing, CompletionStage<?> received) {
-    /** A caller in this JVM whose pops have no tickets. */
-    public static final Recipient IN_PROCESS = new Recipient(false, () -> false, Pacing.ORDERED);
-
     /** A caller in this JVM, which has the reply as soon as its callback has run. */
     public Recipient(boolean redelivers, BooleanSupplier isGone, Pacing pacing) {
       this(redelivers, isGone, pacing, CompletableFuture.completedFuture(true));

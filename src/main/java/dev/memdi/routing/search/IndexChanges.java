@@ -6,6 +6,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
+import dev.memdi.api.jdk.Futures;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.registry.CommandSteps;
@@ -28,9 +29,7 @@ public final class IndexChanges {
    */
   public static CompletableFuture<ReplyValue> run(
       List<Bytes> command, BiConsumer<Operation, Consumer<Outcome>> submit) {
-    CompletableFuture<ReplyValue> done = new CompletableFuture<>();
-    send(command, submit, done::complete);
-    return done;
+    return Futures.of(done -> send(command, submit, done));
   }
 
   /**

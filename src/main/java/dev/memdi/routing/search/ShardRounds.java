@@ -44,7 +44,6 @@ import org.jspecify.annotations.Nullable;
  * come from one definition. They cover each slot once, since a retired shard gives no answer.
  */
 final class ShardRounds {
-
   /** The shards or the definition have changed, so the caller must start again. */
   static final class OutdatedException extends RuntimeException {
     private static final long serialVersionUID = 1;

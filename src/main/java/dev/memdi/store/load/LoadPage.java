@@ -31,12 +31,11 @@ public final class LoadPage {
   private final LongConsumer beforeRow;
   private ByteWriter out = new ByteWriter();
 
-  /** Creates a page whose deadlines the new shard postpones by {@code shift} milliseconds. */
-  public LoadPage(long shift) {
-    this(shift, _ -> {});
-  }
-
-  /** {@code beforeRow} gets the size of each key's or element's row, and may throw. */
+  /**
+   * Creates a page whose deadlines the new shard postpones by {@code shift} milliseconds.
+   *
+   * @param beforeRow gets the size of each key's or element's row, and may throw
+   */
   public LoadPage(long shift, LongConsumer beforeRow) {
     this.shift = shift;
     this.beforeRow = beforeRow;

@@ -16,6 +16,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.command.CommandException;
 import dev.memdi.config.FixedLimits;
+import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.command.CommandSubmission;
 import dev.memdi.routing.guard.GuardedRouter;
@@ -111,7 +112,7 @@ class LeaderlessHomeTest {
             operation ->
                 new Request(operation, Ack.QUORUM, Consistency.LOCAL, Duration.ofMinutes(1)),
             100,
-            CommandSubmission.Recipient.IN_PROCESS,
+            new CommandSubmission.Recipient(false, () -> false, Pacing.ORDERED),
             done::complete);
     return done.join() instanceof Outcome.Refused(Refusal why)
         ? "-" + CommandException.line(why)

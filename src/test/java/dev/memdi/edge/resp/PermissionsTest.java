@@ -14,6 +14,7 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.config.FixedLimits;
+import dev.memdi.routing.Pacing;
 import dev.memdi.routing.command.CommandSubmission;
 import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.testing.Await;
@@ -342,7 +343,7 @@ class PermissionsTest {
             0,
             part -> new Request(part, Ack.QUORUM, Consistency.LOCAL, Duration.ofMinutes(1)),
             1000,
-            CommandSubmission.Recipient.IN_PROCESS,
+            new CommandSubmission.Recipient(false, () -> false, Pacing.ORDERED),
             outcome::complete);
     return outcome.join();
   }

@@ -8,7 +8,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.MemoryRules;
-import dev.memdi.store.AnswerDelivery;
+import dev.memdi.store.DirectDelivery;
 import java.util.List;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -22,7 +22,7 @@ class SentAnswersTest {
   private long inFlight;
   private final SentAnswers answers =
       new SentAnswers(
-          AnswerDelivery.DIRECT,
+          new DirectDelivery(),
           _ -> inFlight,
           new MemoryAccount(
               new MemoryRules(256 << 20, 112 << 20, MemoryRules.NO_CAP), (_, _) -> {}),

@@ -138,7 +138,7 @@ enum ArrangedPlacement {
   A_NODE_DRAINS_WITH_SHARDS_THAT_HAVE_TOO_FEW_VOTERS_FOR_AN_ASSIGNMENT(bug -> {
     PlacementSimulation world = cluster(1, bug, 3, 1, 8, GIB, false);
     world.catalogShards.replaceAll(
-        (number, entry) -> new CatalogShard(number, 5, entry.onDisk(), entry.assignment()));
+        (number, entry) -> new CatalogShard(number, 5, entry.onDisk(), entry.assignment(), ""));
     rested(world);
     world.set(node(1), State.DRAINING);
     world.runToRest();

@@ -47,7 +47,7 @@ class DrainEndTest extends PlannedCluster {
     leaving("a");
     node("b", "", State.DRAINED, NOW);
     shard(0, true, "a");
-    shards.put(0, new CatalogShard(0, 1, true, shards.get(0).assignment()));
+    shards.put(0, new CatalogShard(0, 1, true, shards.get(0).assignment(), ""));
 
     assertHolds(next(), Cause.BLOCKED);
   }

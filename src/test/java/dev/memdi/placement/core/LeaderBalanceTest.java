@@ -30,7 +30,8 @@ class LeaderBalanceTest extends PlannedCluster {
   private void lead(int shard, String node, Reason why) {
     ShardAssignment old = shards.get(shard).assignment();
     shards.put(
-        shard, new CatalogShard(shard, 3, true, old.changed(old.nodes(), node, why, old.since())));
+        shard,
+        new CatalogShard(shard, 3, true, old.changed(old.nodes(), node, why, old.since()), ""));
   }
 
   @Test
@@ -42,7 +43,7 @@ class LeaderBalanceTest extends PlannedCluster {
 
     assertThat(change.after().lead()).isEqualTo("b");
     assertThat(change.after().why()).isEqualTo(Reason.LEADERS);
-    shards.put(change.shard(), new CatalogShard(change.shard(), 3, true, change.after()));
+    shards.put(change.shard(), new CatalogShard(change.shard(), 3, true, change.after(), ""));
     assertHolds(next(), Cause.BALANCED);
   }
 

@@ -28,7 +28,7 @@ class PlacementPlanTest extends PlannedCluster {
   void shardWithoutAssignmentAdoptsItsVoters() {
     nodes("a", "b", "c");
     shard(0, true, "a", "b", "c");
-    shards.put(0, new CatalogShard(0, 3, true, ShardAssignment.undecided(0)));
+    shards.put(0, new CatalogShard(0, 3, true, ShardAssignment.undecided(0), ""));
 
     assertMove(next(), 0, Reason.ADOPTED, "a", "b", "c");
   }
@@ -37,7 +37,7 @@ class PlacementPlanTest extends PlannedCluster {
   void voterOnANodeThatIsGoneIsNotAssigned() {
     nodes("a", "b", "c", "d");
     shard(0, true, "a", "b", "c");
-    shards.put(0, new CatalogShard(0, 3, true, ShardAssignment.undecided(0)));
+    shards.put(0, new CatalogShard(0, 3, true, ShardAssignment.undecided(0), ""));
     nodes.remove("c");
 
     assertMove(next(), 0, Reason.ADOPTED, "a", "b");
@@ -47,7 +47,7 @@ class PlacementPlanTest extends PlannedCluster {
   void shardIsNotAdoptedBeforeTheCatalogHasTheNodesThatReport() {
     nodes("a", "b", "c", "d");
     shard(0, true, "a", "b", "c");
-    shards.put(0, new CatalogShard(0, 3, true, ShardAssignment.undecided(0)));
+    shards.put(0, new CatalogShard(0, 3, true, ShardAssignment.undecided(0), ""));
     PlacementReports reports = reports();
     nodes.remove("c");
 
@@ -109,7 +109,7 @@ class PlacementPlanTest extends PlannedCluster {
       assertThat(moves).isLessThan(8);
       int shard = move.shard();
       List<String> voters = move.after().nodes();
-      shards.put(shard, new CatalogShard(shard, 3, true, move.after()));
+      shards.put(shard, new CatalogShard(shard, 3, true, move.after(), ""));
       told.put(
           shard,
           new ShardReport(shard, 1, space(1 << 20), SpaceBalance.BUSY, voters, voters, 0, true));
@@ -212,7 +212,8 @@ class PlacementPlanTest extends PlannedCluster {
           number,
           3,
           true,
-          new ShardAssignment(assigned.nodes(), assigned.lead(), assigned.was(), why, since));
+          new ShardAssignment(assigned.nodes(), assigned.lead(), assigned.was(), why, since),
+          "");
     });
   }
 

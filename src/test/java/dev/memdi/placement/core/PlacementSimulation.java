@@ -69,7 +69,8 @@ final class PlacementSimulation {
     voters.forEach(voter -> nodes.get(voter).held.put(number, size));
     shards.put(number, shard);
     catalogShards.put(
-        number, new CatalogShard(number, voters.size(), onDisk, ShardAssignment.undecided(now)));
+        number,
+        new CatalogShard(number, voters.size(), onDisk, ShardAssignment.undecided(now), ""));
   }
 
   /** Assigns every shard to its voters, as the first balancer would. */
@@ -81,7 +82,8 @@ final class PlacementSimulation {
           number,
           entry.replicas(),
           entry.onDisk(),
-          new ShardAssignment(voters, lead, List.of(), Reason.ADOPTED, 0));
+          new ShardAssignment(voters, lead, List.of(), Reason.ADOPTED, 0),
+          "");
     });
   }
 
@@ -285,7 +287,7 @@ final class PlacementSimulation {
     ModelShard shard = shards.get(change.shard());
     catalogShards.put(
         change.shard(),
-        new CatalogShard(entry.number(), entry.replicas(), entry.onDisk(), change.after()));
+        new CatalogShard(entry.number(), entry.replicas(), entry.onDisk(), change.after(), ""));
     shard.gainedAt = now;
     changedAt = now;
     if (change.after().why() != Reason.ADOPTED) {

@@ -52,7 +52,7 @@ class PlannedCluster {
     List<String> names = List.of(assigned);
     ShardAssignment placement =
         new ShardAssignment(names, assigned[number % 3], names, Reason.SPACE, 0);
-    shards.put(number, new CatalogShard(number, 3, onDisk, placement));
+    shards.put(number, new CatalogShard(number, 3, onDisk, placement, ""));
     tell(number, names, 0);
   }
 

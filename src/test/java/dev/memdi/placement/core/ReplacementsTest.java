@@ -161,7 +161,7 @@ class ReplacementsTest extends PlannedCluster {
     ShardAssignment after = ((Reassign) back).after();
     ShardAssignment longAgo =
         new ShardAssignment(after.nodes(), after.lead(), after.was(), after.why(), NOW - 3_599_000);
-    shards.put(0, new CatalogShard(0, 3, true, longAgo));
+    shards.put(0, new CatalogShard(0, 3, true, longAgo, ""));
     tell(0, List.of("a", "b", "c"), 0);
     assertHolds(next(), Cause.BALANCED);
 
@@ -239,7 +239,7 @@ class ReplacementsTest extends PlannedCluster {
     nodes("b", "c");
     node("a", "", State.DRAINING, NOW);
     shard(0, true, "a", "b", "c");
-    shards.put(0, new CatalogShard(0, 5, true, ShardAssignment.undecided(0)));
+    shards.put(0, new CatalogShard(0, 5, true, ShardAssignment.undecided(0), ""));
 
     assertThat(obstacles()).containsExactly(new Obstacle(0, "a", Obstacle.Cause.NO_OTHER_NODE));
     assertHolds(next(), Cause.BLOCKED);

@@ -34,7 +34,7 @@ class ZonesTest extends PlannedCluster {
     ShardAssignment assigned = shards.get(0).assignment();
     ShardAssignment after =
         new ShardAssignment(assigned.nodes(), assigned.lead(), List.of(), why, NOW - 1_000);
-    shards.put(0, new CatalogShard(0, 3, true, after));
+    shards.put(0, new CatalogShard(0, 3, true, after, ""));
   }
 
   @Test

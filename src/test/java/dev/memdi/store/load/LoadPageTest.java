@@ -16,7 +16,7 @@ class LoadPageTest {
   /** Logs store loads, so later releases must read these bytes. */
   @Test
   void eachKindOfRowKeepsItsBytes() {
-    LoadPage page = new LoadPage(-50);
+    LoadPage page = new LoadPage(-50, _ -> {});
     page.putKey(LoadPage.REPLACE_KEY, KEY, StoredValue.of(KEY, VALUE, 7, 9));
     page.putKey(
         LoadPage.UPDATE_KEY,

@@ -8,7 +8,7 @@ public final class Loads {
   private Loads() {}
 
   public static Bytes of(StoredValue stored) {
-    LoadPage page = new LoadPage(0);
+    LoadPage page = new LoadPage(0, _ -> {});
     page.putKey(LoadPage.REPLACE_KEY, stored.key(), stored);
     return page.take();
   }

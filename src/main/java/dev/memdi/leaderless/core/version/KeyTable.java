@@ -30,9 +30,7 @@ public interface KeyTable {
     void scan(Bytes from, boolean inclusive, Visitor visitor);
 
     /** Like {@link #scan(Bytes, boolean, Visitor)}, but values may be empty, which saves copies. */
-    default void scanKeys(Bytes from, boolean inclusive, Visitor visitor) {
-      scan(from, inclusive, visitor);
-    }
+    void scanKeys(Bytes from, boolean inclusive, Visitor visitor);
 
     /** Visits the keys after {@code after}, or all, until the visitor has enough. */
     default void scan(Optional<Key> after, Visitor visitor) {
@@ -45,12 +43,7 @@ public interface KeyTable {
     }
 
     /** Visits the keys with this prefix from {@code from} on, which has it too. */
-    default void scanPrefix(Bytes prefix, Bytes from, Visitor visitor) {
-      scan(
-          from,
-          true,
-          (key, versions) -> key.bytes().startsWith(prefix) && visitor.visit(key, versions));
-    }
+    void scanPrefix(Bytes prefix, Bytes from, Visitor visitor);
 
     /** Throws if a scan of all keys has lost some in a storage engine. */
     void checkScanned(long keys);
@@ -86,14 +79,10 @@ public interface KeyTable {
   long nextDeadline();
 
   /** The heap of all rows that were ever put into it. Rows in a storage engine take none. */
-  default long addedBytes() {
-    return 0;
-  }
+  long addedBytes();
 
   /** The part of {@link #addedBytes} that was replaced or removed since. */
-  default long removedBytes() {
-    return 0;
-  }
+  long removedBytes();
 
   /** At most {@code limit} of these keys with versions that have expired at {@code now}. */
   List<Key> due(long now, Predicate<Key> which, int limit);
@@ -105,9 +94,7 @@ public interface KeyTable {
    * Whether the table is in a storage engine. Then each read may wait for the disk or fail, and the
    * counts of elements leave out cancelled ones.
    */
-  default boolean isInEngine() {
-    return false;
-  }
+  boolean isInEngine();
 
   /** About the size of a row's values. It copies no large one. */
   default long size(Key key) {
@@ -115,9 +102,7 @@ public interface KeyTable {
   }
 
   /** The number of keys that show at the time 0, if that is known without a scan. */
-  default OptionalLong shownKeys() {
-    return OptionalLong.empty();
-  }
+  OptionalLong shownKeys();
 
   void clear();
 

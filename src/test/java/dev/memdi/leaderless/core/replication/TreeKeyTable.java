@@ -10,6 +10,7 @@ import dev.memdi.leaderless.core.version.VisibleVersions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -90,7 +91,40 @@ public final class TreeKeyTable implements KeyTable {
     return new Contents(new TreeMap<>(keys));
   }
 
+  @Override
+  public long addedBytes() {
+    return 0;
+  }
+
+  @Override
+  public long removedBytes() {
+    return 0;
+  }
+
+  @Override
+  public boolean isInEngine() {
+    return false;
+  }
+
+  @Override
+  public OptionalLong shownKeys() {
+    return OptionalLong.empty();
+  }
+
   private record Contents(TreeMap<Key, List<Version>> keys) implements View {
+    @Override
+    public void scanKeys(Bytes from, boolean inclusive, Visitor visitor) {
+      scan(from, inclusive, visitor);
+    }
+
+    @Override
+    public void scanPrefix(Bytes prefix, Bytes from, Visitor visitor) {
+      scan(
+          from,
+          true,
+          (key, versions) -> key.bytes().startsWith(prefix) && visitor.visit(key, versions));
+    }
+
     @Override
     public List<Version> get(Key key) {
       return keys.getOrDefault(key, List.of());
