@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -15,6 +16,12 @@ import java.util.stream.Stream;
  * commands for the cluster, so a verb follows from the commands that are as powerful.
  */
 record CommandRules(List<String> rules, List<RuledCommand> table) {
+  /**
+   * Commands of operators that a user may lack, as by {@code -@search}, and still be an operator.
+   */
+  private static final Pattern HARMLESS_TO_DENY =
+      Pattern.compile("ft\\.config\\|set|hotkeys\\|.*|bgrewriteaof");
+
   /** The Java client's. The guard checks the operations in them, so no category has them. */
   private static final Set<String> ENVELOPES = Set.of("memdi|hello", "memdi|do");
 
@@ -70,8 +77,7 @@ record CommandRules(List<String> rules, List<RuledCommand> table) {
             : hasAllKeys(new Grants(all)) // for backups, and to drop keyspaces
                 && allowed.contains("flushall")
                 && table.stream()
-                    .filter(
-                        it -> !it.name().equals("ft.config|set")) // -@search denies only searches
+                    .filter(it -> !HARMLESS_TO_DENY.matcher(it.name()).matches())
                     .noneMatch(it -> it.need() == Need.OPERATE && denied.contains(it.name()));
     // every role may send INFO, but gets only a part without this verb
     User ofStatus = byGrants.grants().allows(Verb.STATUS) ? byGrants : User.NOBODY;

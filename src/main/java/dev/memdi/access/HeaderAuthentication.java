@@ -175,7 +175,7 @@ public final class HeaderAuthentication<T> {
     }
 
     /**
-     * A password may have colons, so a name can have some only before a generated secret. Both are
+     * A password may have colons, so a name can be a URI only before a generated secret. Both are
      * UTF-8, as the node asks for; some clients send Latin-1 all the same.
      */
     private static Optional<Credentials> basic(String token) {
@@ -189,8 +189,10 @@ public final class HeaderAuthentication<T> {
       boolean isUtf8 = Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes);
       String pair = isUtf8 ? text : new String(bytes, StandardCharsets.ISO_8859_1);
       int last = pair.lastIndexOf(':');
-      int colon =
-          Secrets.isGenerated(Bytes.utf8(pair.substring(last + 1))) ? last : pair.indexOf(':');
+      boolean isOfUri =
+          pair.startsWith("://", pair.indexOf(':'))
+              && Secrets.isGenerated(Bytes.utf8(pair.substring(last + 1)));
+      int colon = isOfUri ? last : pair.indexOf(':');
       return colon < 0
           ? Optional.empty()
           : Optional.of(

@@ -1,5 +1,6 @@
 package dev.memdi.statistics;
 
+import dev.memdi.api.CommandCall;
 import dev.memdi.api.Operation;
 import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
@@ -31,7 +32,7 @@ public final class KeySampling {
 
   /** Offers an answered request of HTTP, gRPC or the Java client. Its bytes are estimated. */
   public void offer(Router router, Operation operation, Outcome outcome, RequestTally tally) {
-    if (isOn() && !outcome.isRefusedAs(RefusalKind.DENIED)) {
+    if (isOn() && !outcome.isRefusedAs(RefusalKind.DENIED) && !measuresMemory(operation)) {
       for (LoadSample sample : running) {
         long times = sample.draw();
         if (times > 0) {
@@ -41,5 +42,11 @@ public final class KeySampling {
         }
       }
     }
+  }
+
+  /** A search for large keys or prefixes does that for each key, which makes none of them hot. */
+  private static boolean measuresMemory(Operation operation) {
+    return operation instanceof Operation.Call(CommandCall call)
+        && call.words().getFirst().utf8().equalsIgnoreCase("memory");
   }
 }

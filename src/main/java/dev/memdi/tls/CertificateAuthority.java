@@ -81,6 +81,11 @@ public final class CertificateAuthority {
     return !HostNames.dnsNames(certificate(name)).isEmpty(); // a client's has no names of hosts
   }
 
+  /** The URIs in the certificate of that name, if it exists. */
+  public List<String> urisOf(String name) throws IOException {
+    return has(name) ? HostNames.uris(certificate(name)) : List.of();
+  }
+
   /** Whether the certificate of that name stays valid for {@code time} from now. It must exist. */
   public boolean lasts(String name, Duration time) throws IOException {
     return certificate(name).getNotAfter().toInstant().isAfter(Instant.now().plus(time));

@@ -34,7 +34,7 @@ async function refresh() {
   }
   try {
     const [keys, clients] = await replyTo(rights.keyspaces[0]?.keyspace, ['MEMDI', 'TOP']);
-    const idle = isMeasuring ? 'No key that you may read was used in the last seconds.' : 'Measuring…';
+    const idle = isMeasuring ? 'No key that you may read is among the busiest now.' : 'Measuring…';
     show(keys, clients, keys.length ? '' : idle);
     isMeasuring = true;
   } catch ({ message }) {

@@ -41,6 +41,7 @@ class UserRulesTest {
     "~* +@read +info +config|set, STATUS",
     "~* +@all -config|set -acl, STATUS",
     "~* +@all -@search -acl, STATUS OPERATE",
+    "~* +@all -hotkeys -bgrewriteaof -acl, STATUS OPERATE",
     "role=writer -keys, ''",
     "role=writer +config|set +client|list, ''",
     "role=operator -keys, STATUS OPERATE",

@@ -107,8 +107,13 @@ public final class CertsCommand extends Subcommand {
       for (var client : uris.entrySet()) {
         String user = client.getKey();
         if (isDue(authority, user, false, out)) {
-          authority.issueClient(user, client.getValue(), lifetime);
-          made(user, "for clients of user " + user, out);
+          List<String> uri =
+              client.getValue().isEmpty() ? authority.urisOf(user) : client.getValue();
+          authority.issueClient(user, uri, lifetime);
+          made(
+              user,
+              "for clients of user " + (uri.isEmpty() ? user : user + ", as " + uri.getFirst()),
+              out);
         }
       }
       return ExitCode.OK;

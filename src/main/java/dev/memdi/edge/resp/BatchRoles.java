@@ -99,8 +99,12 @@ final class BatchRoles {
   private Role ofUnbatched(Command command, WireRequest request, boolean allDone) {
     return switch (command.name()) {
       case "multi", "discard" -> unordered == null || allDone ? Role.STATE : Role.ALONE;
-      case "select" -> // a monitor sees all commands of a batch in one database
-          unordered == null && backend.monitors().isEmpty() ? Role.STATE : Role.ALONE;
+      case "select" -> // monitors and samples see all commands of a batch in one database
+          unordered == null
+                  && backend.monitors().isEmpty()
+                  && !backend.statistics().node().sampling().isOn()
+              ? Role.STATE
+              : Role.ALONE;
       case "watch" -> Role.FIRST;
       case "exec" -> ofExec();
       case "wait", "waitaof" -> ofWait(new Call(command, request.words(), client, backend));

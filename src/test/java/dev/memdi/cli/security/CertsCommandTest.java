@@ -75,8 +75,9 @@ class CertsCommandTest {
   }
 
   @Test
-  void clientMayGetAUri() throws Exception {
+  void clientMayGetAUriThatARenewalKeeps() throws Exception {
     assertThat(run("--client=till=spiffe://example.org/till").code()).isZero();
+    assertThat(run("--renew", "--client=till").out()).contains("made", "spiffe://");
 
     try (InputStream in = Files.newInputStream(file("till.crt"))) {
       var made = (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);

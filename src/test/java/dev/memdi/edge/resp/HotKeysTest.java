@@ -15,7 +15,6 @@ import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
 import dev.memdi.testkit.MemdiTestKit;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -143,16 +142,17 @@ class HotKeysTest {
 
   @Test
   @Tag("long")
-  void requestsOfHttpCount() throws Exception {
+  void requestsOfHttpCountUnlessTheyMeasureMemory() throws Exception {
     try (RespNode node = RespNode.start(1, "memdi.node.http { enabled = on, port = 0 }");
         RawRespClient client = node.raw(0);
         HttpClient http = HttpClient.newHttpClient()) {
-      var _ = run(client, START);
-      URI key = node.cluster().httpUri(0).resolve("/kv/of-http");
-      var _ =
-          http.send(HttpRequest.newBuilder(key).build(), HttpResponse.BodyHandlers.discarding());
+      var _ = run(client, "SET measured 1; " + START);
+      for (String path : List.of("/kv/of-http", "/prefixes")) {
+        var request = HttpRequest.newBuilder(node.cluster().httpUri(0).resolve(path)).build();
+        assertThat(http.send(request, HttpResponse.BodyHandlers.ofString()).body()).isNotEmpty();
+      }
 
-      assertThat(byBytes(client)).startsWith("[of-http, ");
+      assertThat(byBytes(client)).startsWith("[of-http, ").doesNotContain("measured");
     }
   }
 
@@ -216,6 +216,19 @@ class HotKeysTest {
     assertThat(run(viewer, "HOTKEYS GET")).contains("tracking-active, :1", "early");
     assertThat(run(viewer, "ACL SETUSER some on >pw +@all -client|list ~*")).isEqualTo("+OK");
     assertThat(run(ofThree(0), "AUTH some pw; MEMDI TOP")).endsWith(", []]");
+  }
+
+  @Test
+  void keysOfOtherDatabasesNeedSelect() {
+    RawRespClient admin = ofThree(0);
+    assertThat(run(admin, "ACL SETUSER zero on >pw +@all -select ~*; " + START)).isEqualTo("+OK");
+
+    var _ = run(admin, "GET shown; SELECT 3; SET hidden 1; SELECT 0; PING");
+
+    RawRespClient zero = ofThree(0);
+    assertThat(run(zero, "AUTH zero pw")).isEqualTo("+OK");
+    assertThat(byBytes(zero)).contains("shown").doesNotContain("hidden");
+    assertThat(byBytes(admin)).contains("shown", "hidden");
   }
 
   @Test

@@ -119,10 +119,15 @@ public final class HotKeysCommands {
         call,
         (reports, reply) -> {
           if (isActive(reports) == (question == Question.STOP)) {
-            long millis =
-                Math.max(call.epochMillis(), latestStart(reports) / PER_MILLI + 1); // clocks differ
+            long latest = latestStart(reports);
+            long millis = Math.max(call.epochMillis(), latest / PER_MILLI + 1); // clocks differ
             long start = millis * PER_MILLI + ThreadLocalRandom.current().nextLong(PER_MILLI);
-            ask(call, note(question, start, Bytes.EMPTY, options), _ -> reply.accept(Reply.OK));
+            PeerNote note =
+                note(question, question == Question.START ? start : latest, Bytes.EMPTY, options);
+            if (question != Question.START) {
+              call.backend().clients().peers().sendToAll(note); // a stalled node gets no question
+            }
+            ask(call, note, _ -> reply.accept(Reply.OK));
           } else {
             reply.accept(refusal);
           }

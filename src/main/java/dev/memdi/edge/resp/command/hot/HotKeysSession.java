@@ -23,6 +23,7 @@ final class HotKeysSession implements Peers.Service {
     GET,
     /** Has the time of the start, which names the session, and the options. */
     START,
+    /** Has the name of the session, as has a reset. */
     STOP,
     RESET
   }
@@ -87,8 +88,8 @@ final class HotKeysSession implements Peers.Service {
       return run == null ? Bytes.EMPTY : report(run, note.name().utf8());
     }
     if (run != null) {
-      if (question == Question.START && run.start > note.number()) {
-        return Bytes.EMPTY; // of two concurrent starts, all nodes keep the same one
+      if (run.start > note.number()) {
+        return Bytes.EMPTY; // a late note; or of two concurrent starts, all nodes keep the same one
       }
       run.stop.complete(true);
     }

@@ -42,7 +42,9 @@ final class KeyRanking {
               keyspace, joinsDatabases ? 0 : database, in.takeBytes(), in.takeInt(), in.takeInt());
       long cost = in.takeLong();
       Prefixes readable = viewer.grants().keys(Verb.READ, keyspace);
-      if (key.omitted() == 0 ? readable.contains(key.start()) : readable.covers(key.start())) {
+      boolean maySelect = database == 0 || viewer.grants().commands().allow("select");
+      if (maySelect
+          && (key.omitted() == 0 ? readable.contains(key.start()) : readable.covers(key.start()))) {
         costs.merge(key, cost, Long::sum);
       }
     }
