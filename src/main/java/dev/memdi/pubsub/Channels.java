@@ -259,8 +259,10 @@ public final class Channels implements Peers.StatefulService {
     listeners.add(listener);
   }
 
-  /** Counts under the lock, so that the last note on a name has its latest count. */
-  /** A listener has another number of subscribers for a name. */
+  /**
+   * A listener has another number of subscribers for a name. It is counted under the lock, so that
+   * the last note on a name has its latest count.
+   */
   public synchronized void subscribersChanged(Subscribed kind, Bytes name) {
     PeerNote note = count(kind, name);
     distinct.set(here, kind, name, note.number());

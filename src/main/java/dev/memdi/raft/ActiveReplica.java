@@ -158,13 +158,7 @@ final class ActiveReplica extends Actor<ShardReplica.Command> {
         return RecoveringReplica.logFailed(replica, failed.why());
       }
       case ShardReplica.Discard discard -> {
-        if (!discard.removed().equals(created.self())) {
-          return this; // of an earlier replica
-        }
-        replica.log(INFO, "the replica was removed; its data is deleted");
-        return log.isPresent()
-            ? RecoveringReplica.discard(replica, log.get())
-            : BlankReplica.afterRemoval(replica);
+        return discard(discard);
       }
       case ShardReplica.Established now -> {
         rollback.established();
@@ -176,6 +170,16 @@ final class ActiveReplica extends Actor<ShardReplica.Command> {
       case ShardReplica.Logged _, ShardReplica.OfRecovery _ -> {}
     }
     return this;
+  }
+
+  private Behavior<ShardReplica.Command> discard(ShardReplica.Discard discard) {
+    if (!discard.removed().equals(created.self())) {
+      return this; // of an earlier replica
+    }
+    replica.log(INFO, "the replica was removed; its data is deleted");
+    return log.isPresent()
+        ? RecoveringReplica.discard(replica, log.get())
+        : BlankReplica.afterRemoval(replica);
   }
 
   private Behavior<ShardReplica.Command> answer(ShardBootstrap.Message message) {

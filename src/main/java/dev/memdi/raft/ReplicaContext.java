@@ -28,6 +28,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /** The state that all stages of a replica share and pass on. */
@@ -95,7 +96,7 @@ final class ReplicaContext {
   }
 
   /** Logs a line about this shard. */
-  void log(Level level, String text, Object... values) {
+  void log(Level level, String text, @Nullable Object... values) {
     actor.getLog().atLevel(level).log(Keyspaces.nameOf(shard) + ": " + text, values);
   }
 

@@ -318,6 +318,7 @@ public final class BlockedClients {
     }
 
     /** Runs a task on the session's thread. It replaces an earlier one with that key. */
+    @Override
     public void schedule(Object key, Duration delay, Runnable task) {
       timers.startSingleTimer(key, new Due(task), delay);
     }

@@ -35,9 +35,6 @@ final class PekkoInternals {
           "link.RemotingReset",
           "pekko.MemdiProjection",
           "pekko.ProjectionRun",
-          "routing.LogQuery",
-          "routing.ReplicaReads",
-          "routing.RevisionRaise",
           "testkit.TestNode");
 
   private static final String PEKKO = "org.apache.pekko.";

@@ -61,10 +61,10 @@ public final class Peers {
   /** A service that keeps state for or from each other node. */
   public interface StatefulService extends Service {
     /** That node is new, or has missed notes: {@link #sendState} all that it must know. */
-    default void greet(NodeId node) {}
+    void greet(NodeId node);
 
     /** That node is gone. */
-    default void forget(NodeId node) {}
+    void forget(NodeId node);
   }
 
   private static final class Other {

@@ -30,6 +30,6 @@ public record Chunked(Object head, Chunks chunks) {
     }
 
     /** Releases the resources of these chunks, if they are not read to the end. */
-    default void release() {}
+    void release();
   }
 }

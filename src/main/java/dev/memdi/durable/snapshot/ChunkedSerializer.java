@@ -47,6 +47,9 @@ public final class ChunkedSerializer extends SerializerWithStringManifest {
     public Bytes chunk(int number) {
       return all.get(number);
     }
+
+    @Override
+    public void release() {}
   }
 
   public ChunkedSerializer(ExtendedActorSystem system) {

@@ -42,4 +42,7 @@ record DeltaChunks(DeltaEncoder delta, List<Page> metadata) implements Chunked.C
     }
     return out.toBytes();
   }
+
+  @Override
+  public void release() {}
 }

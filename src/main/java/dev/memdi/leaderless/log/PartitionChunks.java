@@ -50,6 +50,9 @@ public final class PartitionChunks implements Chunked.Chunks {
     return last;
   }
 
+  @Override
+  public void release() {}
+
   public static Page read(Bytes chunk) {
     ByteReader in = new ByteReader(chunk);
     Page page = StatesCodec.readPage(in);

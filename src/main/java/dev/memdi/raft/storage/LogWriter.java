@@ -74,6 +74,9 @@ public final class LogWriter {
       encoder.dropBefore(number + 1);
       return ByteBuffer.wrap(reused.array(), 0, reused.size());
     }
+
+    @Override
+    public void release() {}
   }
 
   private final ActorRef<DurableLog.Command<LogEvent>> log;

@@ -84,6 +84,9 @@ public final class CopyService {
             worker.execute(() ->
                 List.copyOf(service.attempts.values()).forEach(attempt -> attempt.nodeLeft(node)));
           }
+
+          @Override
+          public void greet(NodeId node) {}
         });
     return service;
   }

@@ -54,6 +54,9 @@ public record NodeCursors(Cursors cursors) implements Extension {
           public void greet(NodeId node) {
             cursors.entries().forEach(entry -> peers.sendState(node, note(entry)));
           }
+
+          @Override
+          public void forget(NodeId node) {}
         });
   }
 

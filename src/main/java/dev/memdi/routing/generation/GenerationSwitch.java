@@ -52,7 +52,7 @@ final class GenerationSwitch {
 
     void sendTo(GenerationRouter target);
 
-    default void queued(long now) {}
+    void queued(long now);
 
     boolean hasExpired(long now);
 
@@ -89,6 +89,9 @@ final class GenerationSwitch {
     public void refuse(Refusal refusal) {
       whenRefused.accept(refusal);
     }
+
+    @Override
+    public void queued(long now) {}
   }
 
   private static final Refusal TIMED_OUT =

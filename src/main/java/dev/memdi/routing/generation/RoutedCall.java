@@ -28,4 +28,7 @@ record RoutedCall(BlockingCall call, GenerationSwitch generations)
   public void refuse(Refusal refusal) {
     call.expire();
   }
+
+  @Override
+  public void queued(long now) {}
 }
