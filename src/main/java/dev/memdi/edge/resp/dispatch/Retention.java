@@ -17,7 +17,7 @@ final class Retention {
   private static final Set<String> NOTHING =
       Set.of(
           ("acl auth cluster command config discard echo eval eval_ro evalsha evalsha_ro exec fcall"
-                  + " fcall_ro ft.config ft.cursor function info lastsave latency memdi memory module multi"
+                  + " fcall_ro ft.config ft.cursor function hotkeys info lastsave latency memdi memory module multi"
                   + " object ping publish pubsub punsubscribe quit readonly readwrite reset role script select sentinel"
                   + " slowlog spublish sunsubscribe time unsubscribe unwatch wait waitaof xgroup xinfo"
                   + " client|ack client|caching client|getname client|getredir client|help client|id"
