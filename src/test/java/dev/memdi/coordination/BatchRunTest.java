@@ -57,6 +57,9 @@ class BatchRunTest {
               if (method.getName().equals("replica")) {
                 return Optional.empty();
               }
+              if (method.getName().equals("nanos")) {
+                return 0L; // only the slow log reads these
+              }
               assertThat(method.getName()).isIn("millis", "epochMicros");
               now += MILLIS_PER_REQUEST;
               return now - MILLIS_PER_REQUEST;
