@@ -2,9 +2,13 @@ package dev.memdi.access;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 
 /** The commands of Redis that a user with {@link UserRules} may run. */
 public record CommandPermissions(Kind kind, List<String> names) {
+  /** The Java client's. The guard checks the operations in them, so no category has them. */
+  public static final Set<String> ENVELOPES = Set.of("memdi|hello", "memdi|do");
+
   public enum Kind {
     UNSTATED,
     ONLY,

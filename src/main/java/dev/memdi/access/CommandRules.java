@@ -22,9 +22,6 @@ record CommandRules(List<String> rules, List<RuledCommand> table) {
   private static final Pattern HARMLESS_TO_DENY =
       Pattern.compile("ft\\.config\\|set|hotkeys\\|.*|bgrewriteaof");
 
-  /** The Java client's. The guard checks the operations in them, so no category has them. */
-  private static final Set<String> ENVELOPES = Set.of("memdi|hello", "memdi|do");
-
   /** The names of Redis 8.8 and its Sentinel that memdi lacks. Rules for Redis may have them. */
   private static final Set<String> ONLY_IN_REDIS =
       Set.of(
@@ -91,7 +88,7 @@ record CommandRules(List<String> rules, List<RuledCommand> table) {
   }
 
   private boolean allows(RuledCommand command, User byGrants) {
-    boolean isEnvelope = ENVELOPES.contains(command.name());
+    boolean isEnvelope = CommandPermissions.ENVELOPES.contains(command.name());
     for (String rule : rules.reversed()) {
       if (command.isNamed(rule.substring(1)) && !(isEnvelope && rule.startsWith("@", 1))) {
         return rule.startsWith("+") || command.need() == Need.NOTHING;

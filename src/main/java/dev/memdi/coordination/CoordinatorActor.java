@@ -408,7 +408,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
       Submission submission =
           new Submission(request, onThread(whenDone))
               .with(
-                  new Submission.Observer() {
+                  new Submission.Listener() {
                     @Override
                     public void isDelayed() {
                       self.tell(new ShardBusy(shard));

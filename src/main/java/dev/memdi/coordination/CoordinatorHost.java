@@ -95,7 +95,7 @@ interface CoordinatorHost {
   }
 
   /** See {@link dev.memdi.store.AnswerDelivery#reportSlow}. Any thread may call it. */
-  default void reportSlow(ActorRef<Answers> edge, List<Answers.SlowStep> steps) {}
+  void reportSlow(ActorRef<Answers> edge, List<Answers.SlowStep> steps);
 
   long millis();
 

@@ -77,7 +77,7 @@ public final class BlockingCall {
   private final List<Key> keys = new ArrayList<>(1);
   private Consumer<Outcome> whenDone;
   private Supplier<Optional<Refusal>> guard = Optional::empty;
-  private Submission.Observer observer = Submission.Observer.NONE;
+  private Submission.Listener listener = Submission.Listener.NONE;
   private @Nullable KeyShards shards;
   private LongSupplier homeRevision = () -> -1;
   private @Nullable Wait earlierWait; // in a retired shard
@@ -149,13 +149,13 @@ public final class BlockingCall {
     guard = () -> earlier.get().or(check);
   }
 
-  /** Sets the observer of each attempt. For routers that pass the call on. */
-  public void reportTo(Submission.Observer other) {
-    observer = other;
+  /** Sets the listener of each attempt. For routers that pass the call on. */
+  public void reportTo(Submission.Listener other) {
+    listener = other;
   }
 
-  Submission.Observer observer() {
-    return observer;
+  Submission.Listener listener() {
+    return listener;
   }
 
   /** Wraps the receiver of the outcome. For routers that pass the call on. */

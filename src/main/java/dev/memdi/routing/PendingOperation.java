@@ -308,7 +308,7 @@ final class PendingOperation {
 
   void end(Outcome outcome) {
     if (slow != null) {
-      slow.values().forEach(submission.observer()::ranSlowly);
+      slow.values().forEach(submission.listener()::ranSlowly);
     }
     submission.complete(outcome);
     joined.forEach(retry -> retry.complete(outcome));

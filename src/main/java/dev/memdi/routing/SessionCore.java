@@ -234,7 +234,7 @@ final class SessionCore {
           case LOCK -> requests.writes();
           case LONG_COMMAND, TRANSFER -> requests.all();
         };
-    delayed.forEach(each -> each.submission().observer().isDelayed());
+    delayed.forEach(each -> each.submission().listener().isDelayed());
   }
 
   private void onOutcome(PendingOperation pending, Outcome outcome, long now) {

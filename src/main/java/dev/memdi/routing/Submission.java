@@ -28,13 +28,13 @@ public record Submission(
     Pacing pacing,
     Purpose purpose,
     BooleanSupplier givesUp,
-    Observer observer,
+    Listener listener,
     Consumer<Outcome> whenDone) {
   public static final int ANY_SHARD = -1;
 
   /** Learns what the shard reports of a request, on the session's thread. */
-  public interface Observer {
-    Observer NONE = new Observer() {};
+  public interface Listener {
+    Listener NONE = new Listener() {};
 
     /** Long work delays the request. It is called for each report. */
     default void isDelayed() {}
@@ -67,7 +67,7 @@ public record Submission(
         Pacing.ORDERED,
         Purpose.CLIENT,
         () -> false,
-        Observer.NONE,
+        Listener.NONE,
         whenDone);
   }
 
@@ -82,44 +82,44 @@ public record Submission(
   }
 
   public Submission inShard(int known) {
-    return new Submission(request, control, known, pacing, purpose, givesUp, observer, whenDone);
+    return new Submission(request, control, known, pacing, purpose, givesUp, listener, whenDone);
   }
 
   /** A control request stays only with its own operation. */
   public Submission with(Operation other) {
     ControlRequest kept = control != null && other.equals(operation()) ? control : null;
     return new Submission(
-        request.of(other), kept, shard, pacing, purpose, givesUp, observer, whenDone);
+        request.of(other), kept, shard, pacing, purpose, givesUp, listener, whenDone);
   }
 
   public Submission with(ControlRequest other) {
-    return new Submission(request, other, shard, pacing, purpose, givesUp, observer, whenDone);
+    return new Submission(request, other, shard, pacing, purpose, givesUp, listener, whenDone);
   }
 
   public Submission within(Duration timeout) {
     return new Submission(
-        request.within(timeout), control, shard, pacing, purpose, givesUp, observer, whenDone);
+        request.within(timeout), control, shard, pacing, purpose, givesUp, listener, whenDone);
   }
 
   public Submission with(Pacing other) {
-    return new Submission(request, control, shard, other, purpose, givesUp, observer, whenDone);
+    return new Submission(request, control, shard, other, purpose, givesUp, listener, whenDone);
   }
 
   public Submission with(Purpose other) {
-    return new Submission(request, control, shard, pacing, other, givesUp, observer, whenDone);
+    return new Submission(request, control, shard, pacing, other, givesUp, listener, whenDone);
   }
 
   public Submission abandonedIf(BooleanSupplier hasLeft) {
-    return new Submission(request, control, shard, pacing, purpose, hasLeft, observer, whenDone);
+    return new Submission(request, control, shard, pacing, purpose, hasLeft, listener, whenDone);
   }
 
-  public Submission with(Observer other) {
+  public Submission with(Listener other) {
     return new Submission(request, control, shard, pacing, purpose, givesUp, other, whenDone);
   }
 
   /** Replaces the callback, and keeps every option. */
   public Submission onOutcome(Consumer<Outcome> callback) {
-    return new Submission(request, control, shard, pacing, purpose, givesUp, observer, callback);
+    return new Submission(request, control, shard, pacing, purpose, givesUp, listener, callback);
   }
 
   public Submission mapOutcome(UnaryOperator<Outcome> mapping) {

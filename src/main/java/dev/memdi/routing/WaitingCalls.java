@@ -331,7 +331,7 @@ final class WaitingCalls {
     if (refusal.isEmpty()) {
       var attempt =
           new Submission(request.within(SessionCore.FOREVER), it -> attemptEnded(waiter, it));
-      refusal = core.add(attempt.with(Pacing.WAIT).with(call.observer()), clock.nanos());
+      refusal = core.add(attempt.with(Pacing.WAIT).with(call.listener()), clock.nanos());
     }
     if (refusal.isPresent()) {
       answered(waiter, new Outcome.Refused(refusal.get()));

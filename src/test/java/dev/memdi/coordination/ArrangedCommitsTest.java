@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 import static org.assertj.core.api.InstanceOfAssertFactories.LONG;
 
+import dev.memdi.api.Answers;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
@@ -49,6 +50,7 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -801,6 +803,9 @@ class ArrangedCommitsTest {
     public void keepAlive(Runnable task) {
       duringRun = task;
     }
+
+    @Override
+    public void reportSlow(ActorRef<Answers> edge, List<Answers.SlowStep> steps) {}
 
     @Override
     public long epochMicros() {

@@ -563,6 +563,9 @@ class BatchPipelineTest implements CoordinatorHost {
   }
 
   @Override
+  public void reportSlow(ActorRef<Answers> edge, List<Answers.SlowStep> steps) {}
+
+  @Override
   public long epochMicros() {
     return 0;
   }

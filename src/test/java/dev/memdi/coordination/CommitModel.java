@@ -414,6 +414,9 @@ final class CommitModel implements TransactionClients.Nodes {
     }
 
     @Override
+    public void reportSlow(ActorRef<Answers> edge, List<Answers.SlowStep> steps) {}
+
+    @Override
     public long epochMicros() {
       return millis() * 1000;
     }

@@ -2,6 +2,7 @@ package dev.memdi.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.Answers;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -273,6 +275,9 @@ class RetirementBatchTest {
     public void answer(Map<WaitingExec, Outcome> outcomes) {
       answers.addAll(outcomes.values());
     }
+
+    @Override
+    public void reportSlow(ActorRef<Answers> edge, List<Answers.SlowStep> steps) {}
 
     @Override
     public long epochMicros() {

@@ -185,7 +185,7 @@ class ShardRouterTest {
             .with(Pacing.WAIT)
             .with(Submission.Purpose.RESTORE)
             .abandonedIf(() -> true)
-            .with(new Submission.Observer() {});
+            .with(new Submission.Listener() {});
 
     new CreatedRouter(router).submit(sent);
 

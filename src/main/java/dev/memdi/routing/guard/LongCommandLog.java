@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /** Writes a caller's long commands and scripts to the node's log, and passes on all slow ones. */
 public record LongCommandLog(Caller caller, Supplier<String> keyspace, Consumer<SlowExecution> next)
-    implements Submission.Observer {
+    implements Submission.Listener {
   /** Other clients notice a command of this length, whatever the threshold of the slow log is. */
   public static final long LONG_NANOS = 1_000_000_000;
 

@@ -108,7 +108,8 @@ public final class GuardedNode {
      * it names. But a user who may write no key does not change other users' functions either.
      */
     private static boolean isRuleEnough(String command, Need need) {
-      return need != Need.WRITE && !command.startsWith("memdi|"); // allowed without any rule
+      return need != Need.WRITE
+          && !CommandPermissions.ENVELOPES.contains(command); // allowed without any rule
     }
   }
 
