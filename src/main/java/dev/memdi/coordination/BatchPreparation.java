@@ -217,7 +217,13 @@ final class BatchPreparation {
     boolean ended = missed.advance();
     isLong |= run.isLong();
     if (!ended) {
-      load(() -> context.host().offLoop(() -> advance(run)));
+      long pausedAt = context.host().nanos();
+      Runnable resume =
+          () -> {
+            run.waited(context.host().nanos() - pausedAt);
+            advance(run);
+          };
+      load(() -> context.host().offLoop(resume));
     } else if (missed.isAbandoned()) {
       return; // the run may be incomplete
     } else if (shards.values().stream().anyMatch(BatchShard::lacksData)) {

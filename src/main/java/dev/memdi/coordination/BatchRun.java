@@ -65,6 +65,7 @@ final class BatchRun implements MergedTable.Shards {
   private long heapAtStart;
   private Optional<Refusal> stoppedBy = Optional.empty(); // outlives the request's rollback
   private long answerBytes;
+  private long waitedNanos;
   private OptionalLong moment = OptionalLong.empty();
   private boolean mustDiscard;
   private boolean isBounded;
@@ -84,7 +85,7 @@ final class BatchRun implements MergedTable.Shards {
     this.startMillis = context.host().millis();
     this.table = new MergedTable(this);
     this.executor = new BatchExecutor(table, context.scripts(), this::mustStop);
-    executor.timer().runBy(context.host()::nanos);
+    executor.timer().runBy(() -> context.host().nanos() - waitedNanos);
   }
 
   /**
@@ -117,6 +118,11 @@ final class BatchRun implements MergedTable.Shards {
     if (onLoop) {
       executor.timer().runBy(null);
     }
+  }
+
+  /** The run was suspended for a fetch. The slow log must not take that for its execution. */
+  void waited(long nanos) {
+    waitedNanos += nanos;
   }
 
   /** Makes the run continue from the writes of the batches in flight. */
