@@ -46,7 +46,6 @@ public record AccessSettings(
     problems.expect(
         !createAdmin || !file.isEmpty(),
         "memdi.access.create-admin",
-        createAdmin,
         "needs memdi.access.file, the place for the users",
         "memdi.access.file");
   }

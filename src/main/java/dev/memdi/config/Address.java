@@ -20,7 +20,7 @@ public record Address(String host, int port) {
       return Optional.empty();
     }
     String digits = text.substring(colon + 1);
-    if (digits.isEmpty() || digits.length() > 5 || !digits.chars().allMatch(Address::isDigit)) {
+    if (!digits.matches("[0-9]{1,5}")) {
       return Optional.empty();
     }
     int port = Integer.parseInt(digits);
@@ -32,10 +32,6 @@ public record Address(String host, int port) {
   static boolean isPlainHost(String host) {
     return !host.isEmpty()
         && host.chars().noneMatch(c -> c <= ' ' || c == ':' || c == '/' || c == '[' || c == ']');
-  }
-
-  private static boolean isDigit(int c) {
-    return c >= '0' && c <= '9';
   }
 
   @Override

@@ -144,36 +144,26 @@ public record ClusterSettings(
     problems.expect(
         !host.isBlank() && !EVERYWHERE.contains(host),
         "memdi.cluster.host",
-        host,
         "must be the address at which other nodes reach this one, not all interfaces");
-    problems.expect(host.isBlank() || isHost(host), "memdi.cluster.host", host, NO_HOST);
+    problems.expect(host.isBlank() || isHost(host), "memdi.cluster.host", NO_HOST);
     problems.expect(
-        Set.copyOf(seeds).size() == seeds.size(),
-        "memdi.cluster.seeds",
-        seeds,
-        "lists a node twice");
+        Set.copyOf(seeds).size() == seeds.size(), "memdi.cluster.seeds", "lists a node twice");
     problems.expect(
-        seeds.stream().allMatch(seed -> isHost(seed.host())),
-        "memdi.cluster.seeds",
-        seeds,
-        NO_HOST);
+        seeds.stream().allMatch(seed -> isHost(seed.host())), "memdi.cluster.seeds", NO_HOST);
     problems.expect(
         seeds.isEmpty() || discovery.registries.isEmpty(),
         "memdi.cluster.registries",
-        discovery.registries,
         "set either this or memdi.cluster.seeds, which both name the nodes to join",
         "memdi.cluster.seeds");
     problems.expect(
         discovery.dns.isEmpty() || (seeds.isEmpty() && discovery.registries.isEmpty()),
         "memdi.cluster.dns",
-        discovery.dns.map(Address::toString).orElse(""),
         "set only one of this, memdi.cluster.seeds and memdi.cluster.registries",
         "memdi.cluster.seeds",
         "memdi.cluster.registries");
     problems.expect(
         expect <= replicas || replicas < 1,
         "memdi.cluster.expect",
-        expect,
         "must not be more than memdi.cluster.replicas ("
             + replicas
             + "), because the first nodes become the initial voters of each shard",

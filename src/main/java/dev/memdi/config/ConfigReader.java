@@ -240,7 +240,7 @@ final class ConfigReader {
   }
 
   private <T> T within(String key, T value, SettingRange<T> range) {
-    problems.expect(range.contains().test(value), key, value, range.rule());
+    problems.expect(range.contains().test(value), key, range.rule());
     return value;
   }
 

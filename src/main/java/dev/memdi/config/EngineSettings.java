@@ -39,7 +39,6 @@ public record EngineSettings(
             || storage.isEmbedded()
             || !storage.data().isBlank(),
         "memdi.node.data",
-        storage.data(),
         "must be the directory for the files of the storage engine, also with another journal");
   }
 }

@@ -144,7 +144,6 @@ final class KeyspaceEntries {
       problems.expect(
           engine.equals(EngineNames.MEMORY) || areOnDisk || !engines.isEmpty(),
           ENGINE,
-          engine,
           "needs a keyspace on disk: set memdi.node.data, and a durability other than memory",
           DURABILITY);
       return new Keyspaces(keyspaces);
@@ -162,7 +161,7 @@ final class KeyspaceEntries {
    */
   private void expectCatalogOnDisk(boolean areOnDisk) {
     for (String at : copiedOnDisk) {
-      problems.expect(
+      problems.expectInherited(
           areOnDisk,
           at + "durability",
           ConfigReader.lower(reader.choiceOr(at + "durability", durability)),
@@ -178,7 +177,6 @@ final class KeyspaceEntries {
     problems.expect(
         mode == Mode.LEADER || !at.equals(KEY + ".0."),
         at + "mode",
-        ConfigReader.lower(mode),
         "is first in the list, but the first keyspace must have leaders");
     return mode;
   }
@@ -194,7 +192,6 @@ final class KeyspaceEntries {
     problems.expect(
         !evicting.evicts(),
         at + "eviction",
-        evicting.text(),
         "needs a keyspace with leaders: a leaderless one can't evict, so give its keys a TTL");
     Durability kept = reader.choiceOr(at + "durability", durability);
     readEngine(at, name, kept);
@@ -202,7 +199,6 @@ final class KeyspaceEntries {
     problems.expect(
         LeaderlessKeyspace.takes(ack, kept),
         at + "ack",
-        ConfigReader.lower(ack),
         ack == Ack.DISK
             ? "needs durability = async or sync"
             : "needs a leader: use one, quorum or all",
@@ -210,10 +206,7 @@ final class KeyspaceEntries {
         DURABILITY);
     Consistency read = reader.choiceOr(at + "read", Consistency.ONE);
     problems.expect(
-        LeaderlessKeyspace.takes(read),
-        at + "read",
-        ConfigReader.lower(read),
-        "needs a leader: use one, quorum or all");
+        LeaderlessKeyspace.takes(read), at + "read", "needs a leader: use one, quorum or all");
     Siblings siblings = siblings(at);
     int copies =
         reader.has(at + "copies")
@@ -239,17 +232,15 @@ final class KeyspaceEntries {
     Siblings.Blind blind = shown ? Siblings.Blind.BESIDE : Siblings.Blind.REPLACE;
     if (reader.has(at + "blind")) {
       blind = reader.choice(at + "blind", Siblings.Blind.class);
-      problems.expect(
-          shown, at + "blind", ConfigReader.lower(blind), "needs merge = siblings", at + "merge");
+      problems.expect(shown, at + "blind", "needs merge = siblings", at + "merge");
     }
     return new Siblings(shown, blind);
   }
 
   private String name(String at, Set<String> names) {
     String name = reader.text(at + "name");
-    problems.expect(
-        Keyspace.isName(name), at + "name", name, "must be 1 to 64 letters, digits, _ and -");
-    problems.expect(names.add(name), at + "name", name, "is the name of an earlier keyspace");
+    problems.expect(Keyspace.isName(name), at + "name", "must be 1 to 64 letters, digits, _ and -");
+    problems.expect(names.add(name), at + "name", "is the name of an earlier keyspace");
     return name;
   }
 
@@ -258,7 +249,6 @@ final class KeyspaceEntries {
     problems.expect(
         first > 0 || name.equals(Keyspace.DEFAULT),
         at + "name",
-        name,
         "is first in the list, but the first keyspace must be '"
             + Keyspace.DEFAULT
             + "', which serves requests that name no keyspace");
@@ -271,7 +261,6 @@ final class KeyspaceEntries {
     problems.expect(
         first + (long) own <= Keyspaces.MOST_SHARDS,
         at + "name",
-        name,
         "makes %d shards in total; the maximum is 1024".formatted(first + (long) own),
         at + "shards",
         SHARDS);
@@ -301,7 +290,6 @@ final class KeyspaceEntries {
       problems.expect(
           !isGiven,
           at + "engine",
-          chosen,
           "needs durability = sync or async",
           at + "durability",
           DURABILITY);
@@ -310,12 +298,12 @@ final class KeyspaceEntries {
 
   private String engineName(String key) {
     String name = reader.text(key);
-    problems.expect(EngineNames.isName(name), key, name, EngineNames.RULE);
+    problems.expect(EngineNames.isName(name), key, EngineNames.RULE);
     return EngineNames.isName(name) ? name : EngineNames.MEMORY;
   }
 
   private void expectShards(int number, String key, String... others) {
-    problems.expect(isNumberOfShards(number), key, number, "must be from 1 to 1024", others);
+    problems.expect(isNumberOfShards(number), key, "must be from 1 to 1024", others);
   }
 
   private static boolean isNumberOfShards(int number) {
@@ -328,7 +316,6 @@ final class KeyspaceEntries {
     problems.expect(
         kept.gives(ack),
         given ? at + "ack" : ACK,
-        ConfigReader.lower(ack),
         ack == Ack.ONE || ack == Ack.ALL
             ? "keyspace %s does not support it: its mode is leader, not leaderless".formatted(name)
             : "keyspace %s does not support it: its durability is %s, not sync"
@@ -344,7 +331,6 @@ final class KeyspaceEntries {
     problems.expect(
         read == Consistency.LINEARIZABLE || read == Consistency.LOCAL,
         given ? at + "read" : READ,
-        ConfigReader.lower(read),
         "keyspaces with leaders do not support it: use linearizable or local");
     return read;
   }

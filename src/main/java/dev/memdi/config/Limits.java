@@ -157,7 +157,6 @@ public record Limits(
     problems.expect(
         sessionPendingBytes <= frame - ALONG,
         "memdi.limits.session-pending-bytes",
-        sessionPendingBytes,
         "plus 4MiB of overhead does not fit into a frame of "
             + frame
             + " bytes ("
@@ -190,12 +189,11 @@ public record Limits(
         messageIsAuto && message < MIN_AUTO_MESSAGE
             ? "memdi.limits.session-pending-bytes"
             : MESSAGE,
-        message,
         TOO_SMALL_FOR_WRITE,
         "memdi.limits.key",
         "memdi.limits.session-pending-bytes",
         VALUE);
-    problems.expect(commandMemory >= MIB, COMMAND_MEMORY, commandMemory, "must be at least 1MiB");
-    problems.expect(memory >= 1, "memdi.limits.memory", memory, SettingRange.SIZE.rule());
+    problems.expect(commandMemory >= MIB, COMMAND_MEMORY, "must be at least 1MiB");
+    problems.expect(memory >= 1, "memdi.limits.memory", SettingRange.SIZE.rule());
   }
 }

@@ -124,12 +124,10 @@ public record NodeSettings(
       problems.expect(
           cluster.hasKeyspace(keyspace),
           "memdi.node.resp.keyspace",
-          keyspace,
           "is not among memdi.keyspaces");
       problems.expect(
           !enabled || (inFlightBytes >= 1 && inFlightBytes <= limits.sessionPendingBytes() / 2),
           "memdi.node.resp.in-flight-bytes",
-          inFlightBytes,
           "must be at least 1 byte and at most half of memdi.limits.session-pending-bytes",
           "memdi.limits.session-pending-bytes");
     }
@@ -276,33 +274,28 @@ public record NodeSettings(
   }
 
   void check(Problems problems, ClusterSettings cluster, Limits limits) {
-    problems.expect(
-        clientMemory >= 1 << 20, "memdi.node.client-memory", clientMemory, "must be at least 1MiB");
+    problems.expect(clientMemory >= 1 << 20, "memdi.node.client-memory", "must be at least 1MiB");
     String derived = new Address(cluster.host(), 0).toString();
     problems.expect(
         !name.equals(derived),
         "memdi.node.name",
-        name,
         "must be set if memdi.cluster.port is 0, because the default name would not be unique",
         "memdi.cluster.port",
         "memdi.cluster.host");
     problems.expect(
         NAME.matcher(name).matches(),
         "memdi.node.name",
-        name,
         "must be 1 to 255 letters, digits and . _ : @ [ ] -",
         "memdi.cluster.host");
     problems.expect(
         !holdsData || !cluster.areOnDisk() || !storage.isEmbedded() || !storage.data.isBlank(),
         "memdi.node.data",
-        storage.data,
         "must be the directory for this node's data, because memdi.cluster.durability or that of a"
             + " keyspace is not memory",
         "memdi.cluster.durability");
     problems.expect(
         holdsData || joinsOthers(cluster),
         "memdi.node.holds-data",
-        "off",
         "needs a cluster to join: set memdi.cluster.seeds to nodes that hold data, without this node",
         "memdi.cluster.seeds");
     resp.check(problems, limits, cluster);

@@ -47,7 +47,6 @@ public record PlacementConfig(
     problems.expect(
         value.compareTo(shortest) >= 0,
         key,
-        value,
         "must be at least %ds; a number without a unit is in milliseconds"
             .formatted(Math.ceilDiv(shortest.toMillis(), 1_000)),
         INTERVAL);

@@ -44,16 +44,25 @@ final class Problems {
   }
 
   /**
-   * Reports {@code message} about {@code key} and its {@code value} if {@code holds} is false. Does
-   * nothing if this key, or one of the {@code others} in the comparison, could not be read.
+   * Reports {@code message} about {@code key} and its value if {@code holds} is false. Does nothing
+   * if this key, or one of the {@code others} in the comparison, could not be read.
    */
-  void expect(boolean holds, String key, Object value, String message, String... others) {
+  void expect(boolean holds, String key, String message, String... others) {
+    expectInherited(holds, key, "nothing", message, others);
+  }
+
+  /**
+   * Like {@link #expect}, for an optional key. Without it, the {@code inherited} value is shown.
+   */
+  void expectInherited(
+      boolean holds, String key, String inherited, String message, String... others) {
     if (holds
         || unreadable.contains(key)
         || Set.of(others).stream().anyMatch(unreadable::contains)) {
       return;
     }
-    found.add(key + " = " + shown(key, value) + ": " + message + origin(key));
+    String shown = value(key).map(written -> written.render(CONCISE)).orElse(inherited);
+    found.add(key + " = " + shown + ": " + message + origin(key));
   }
 
   /** Whether the user has set {@code key}, even if to its default. */
@@ -69,11 +78,6 @@ final class Problems {
     if (!found.isEmpty()) {
       throw new InvalidConfigException(found);
     }
-  }
-
-  /** The value as it was written in the configuration, if it is from there. */
-  private String shown(String key, Object value) {
-    return value(key).map(v -> v.render(CONCISE)).orElseGet(value::toString);
   }
 
   private String origin(String key) {

@@ -112,7 +112,6 @@ public record RaftSettings(
     problems.expect(
         beatInterval.multipliedBy(2).compareTo(lease) < 0,
         "memdi.raft.beat-interval",
-        beatInterval,
         "must be less than half of memdi.raft.lease ("
             + text(lease)
             + "), or a single lost heartbeat ends a lease",
@@ -120,7 +119,6 @@ public record RaftSettings(
     problems.expect(
         lease.compareTo(suspectAfter.min) < 0,
         "memdi.raft.lease",
-        lease,
         "must be less than memdi.raft.suspect-after.min ("
             + text(suspectAfter.min)
             + "), or a follower starts an election while it must still refuse votes",
@@ -128,7 +126,6 @@ public record RaftSettings(
     problems.expect(
         suspectAfter.min.compareTo(suspectAfter.max) < 0,
         "memdi.raft.suspect-after.min",
-        suspectAfter.min,
         "must be less than memdi.raft.suspect-after.max ("
             + text(suspectAfter.max)
             + "), or all followers start an election at once",
@@ -136,18 +133,15 @@ public record RaftSettings(
     problems.expect(
         !linger.isNegative() && linger.compareTo(MAX_LINGER) <= 0,
         problems.isSet(LINGER) ? LINGER : EARLIER_LINGER,
-        linger,
         "must be from 0 to 100ms");
     problems.expect(
         windowBytes >= batchBytes,
         "memdi.raft.window-bytes",
-        windowBytes,
         "must hold at least one batch (memdi.raft.batch-bytes = " + batchBytes + ")",
         "memdi.raft.batch-bytes");
     problems.expect(
         pendingBytes >= limits.usualLargestWrite(),
         "memdi.raft.pending-bytes",
-        pendingBytes,
         Limits.TOO_SMALL_FOR_WRITE,
         "memdi.limits.key",
         "memdi.limits.value");
@@ -170,12 +164,9 @@ public record RaftSettings(
             + " bytes ("
             + MAX_FRAME
             + ")";
-    problems.expect(batchBytes <= frame - ENVELOPE, "memdi.raft.batch-bytes", batchBytes, message);
+    problems.expect(batchBytes <= frame - ENVELOPE, "memdi.raft.batch-bytes", message);
     problems.expect(
-        snapshot.chunkBytes <= frame - ENVELOPE,
-        "memdi.raft.snapshot.chunk-bytes",
-        snapshot.chunkBytes,
-        message);
+        snapshot.chunkBytes <= frame - ENVELOPE, "memdi.raft.snapshot.chunk-bytes", message);
   }
 
   private static String text(Duration duration) {

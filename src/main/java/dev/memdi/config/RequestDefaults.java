@@ -30,7 +30,6 @@ public record RequestDefaults(Duration timeout, Ack ack, Consistency read) {
     problems.expect(
         timeout.isPositive() && timeout.compareTo(MAX_TIMEOUT) <= 0,
         "memdi.requests.timeout",
-        timeout,
         "must be positive and at most 1 minute");
   }
 }

@@ -77,28 +77,23 @@ public record TlsSettings(
     boolean server = !serverCertFile.isBlank() || !serverKeyFile.isBlank();
     boolean any = server || Stream.of(certFile, keyFile, caFile).anyMatch(file -> !file.isBlank());
     String both = "must be set too, because another file of memdi.tls is";
-    problems.expect(!any || !certFile.isBlank(), "memdi.tls.cert-file", certFile, both);
-    problems.expect(!any || !keyFile.isBlank(), "memdi.tls.key-file", keyFile, both);
-    problems.expect(!any || !caFile.isBlank(), "memdi.tls.ca-file", caFile, both);
-    problems.expect(
-        !server || !serverCertFile.isBlank(), "memdi.tls.server-cert-file", serverCertFile, both);
-    problems.expect(
-        !server || !serverKeyFile.isBlank(), "memdi.tls.server-key-file", serverKeyFile, both);
+    problems.expect(!any || !certFile.isBlank(), "memdi.tls.cert-file", both);
+    problems.expect(!any || !keyFile.isBlank(), "memdi.tls.key-file", both);
+    problems.expect(!any || !caFile.isBlank(), "memdi.tls.ca-file", both);
+    problems.expect(!server || !serverCertFile.isBlank(), "memdi.tls.server-cert-file", both);
+    problems.expect(!server || !serverKeyFile.isBlank(), "memdi.tls.server-key-file", both);
     problems.expect(
         clientCertificates != ClientCertificates.REQUIRED || clients == Clients.ON,
         "memdi.tls.client-certificates",
-        clientCertificates,
         "needs memdi.tls.clients = on, because clients without TLS show no certificate",
         "memdi.tls.clients");
     problems.expect(
         clientCertificates != ClientCertificates.REQUIRED || any,
         "memdi.tls.client-certificates",
-        clientCertificates,
         "needs memdi.tls.cert-file, because without TLS no client shows a certificate");
     problems.expect(
         DNS_NAME.matcher(nodeName).matches(),
         "memdi.tls.node-name",
-        nodeName,
         "must be a DNS name, such as memdi-node");
   }
 }
