@@ -22,16 +22,18 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 final class AdminRoute {
   private AdminRoute() {}
 
-  /** A GET route. It converts the result on the backend's executor, since it may be large. */
+  /**
+   * A GET route that needs {@code status}. It converts the result, which may be large, on the
+   * backend's executor.
+   */
   static <T, R extends Record> Route query(
       Endpoint<R> endpoint,
-      Need need,
       Function<RequestContext, CompletionStage<T>> ask,
       BiFunction<RequestContext, T, R> toJson,
       String... parameters) {
     return new Route(
         endpoint,
-        need,
+        Need.STATUS,
         withTimeout(parameters),
         context ->
             context

@@ -33,7 +33,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
-import java.util.stream.Stream;
 
 /** Routes that report on the cluster, and that manage its nodes, its replicas and its catalog. */
 public final class ClusterRoutes {
@@ -45,63 +44,41 @@ public final class ClusterRoutes {
   private ClusterRoutes() {}
 
   public static List<Route> routes() {
-    return Stream.concat(queries(), commands()).toList();
-  }
-
-  private static Stream<Route> queries() {
-    return Stream.of(
-        query(Endpoint.STATUS, Need.STATUS, ClusterRoutes::status, (_, status) -> status),
-        query(
-            Endpoint.CLUSTER,
-            Need.STATUS,
-            context -> admin(context).cluster(),
-            ClusterRoutes::cluster),
-        query(Endpoint.HEALTH, Need.STATUS, ClusterRoutes::health, (_, health) -> health),
+    return List.of(
+        query(Endpoint.STATUS, ClusterRoutes::status, (_, status) -> status),
+        query(Endpoint.CLUSTER, context -> admin(context).cluster(), ClusterRoutes::cluster),
+        query(Endpoint.HEALTH, ClusterRoutes::health, (_, health) -> health),
         query(
             Endpoint.LOSSES,
-            Need.STATUS,
             context -> admin(context).losses(),
             (context, losses) -> StatusJson.Losses.of(losses, keyspaceOf(context))),
         query(
-            Endpoint.OPERATIONS,
-            Need.OPERATE,
-            context -> context.commands().operations(fromRevision(context)),
-            (context, operations) -> OperationsJson.of(operations, fromRevision(context)),
-            "from"),
+                Endpoint.OPERATIONS,
+                context -> context.commands().operations(fromRevision(context)),
+                (context, operations) -> OperationsJson.of(operations, fromRevision(context)),
+                "from")
+            .needing(Need.OPERATE),
         query(
             Endpoint.PLACEMENT,
-            Need.STATUS,
             context -> admin(context).placement(),
             (context, placement) -> PlacementJson.of(placement, keyspaceOf(context))),
         query(
             Endpoint.SHARD_OF_KEY,
-            Need.STATUS,
             ClusterRoutes::shardOfKey,
             (context, shard) -> StatusJson.Shard.of(shard, keyspaceOf(context)),
             "keyspace",
             "key"),
         query(
             Endpoint.MOVES,
-            Need.STATUS,
             context -> context.commands().moves(),
             (context, moves) -> MovesJson.of(moves, keyspaceOf(context))),
-        query(
-            Endpoint.LOAD,
-            Need.STATUS,
-            context -> admin(context).usage(),
-            (_, nodes) -> LoadJson.of(nodes)),
-        query(Endpoint.ERASURE, Need.STATUS, it -> admin(it).node(), (it, _) -> erasure(it)),
-        query(Endpoint.MEMORY, Need.STATUS, NodeAccounts::ask, (_, accounts) -> accounts),
+        query(Endpoint.LOAD, context -> admin(context).usage(), (_, nodes) -> LoadJson.of(nodes)),
+        query(Endpoint.ERASURE, it -> admin(it).node(), (it, _) -> erasure(it)),
+        query(Endpoint.MEMORY, NodeAccounts::ask, (_, accounts) -> accounts),
         query(
             Endpoint.CATALOG,
-            Need.STATUS,
             context -> admin(context).catalogState(),
-            (_, state) -> catalog(state)));
-  }
-
-  private static Stream<Route> commands() {
-
-    return Stream.of(
+            (_, state) -> catalog(state)),
         command(Endpoint.TRANSFER_LEADERSHIP, ClusterRoutes::transferLeadership, "node"),
         command(
             Endpoint.CHANGE_PRIMARY,

@@ -11,13 +11,11 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
@@ -63,26 +61,24 @@ public final class ConsoleRoutes {
   }
 
   private static CompletionStage<HttpResponse> answer(RequestContext context, String name) {
-    return CompletableFuture.supplyAsync(
-        () -> read(name).orElseThrow(() -> noSuchFile(name)), context.backend().executor());
+    return CompletableFuture.supplyAsync(() -> read(name), context.backend().executor());
   }
 
   private static Rejection noSuchFile(String name) {
     return new Rejection(ProblemType.NOT_FOUND, "the console has no file '%s'".formatted(name));
   }
 
-  private static Optional<HttpResponse> read(String name) {
+  private static HttpResponse read(String name) {
     ContentType type = TYPES.get(name.substring(name.indexOf('.') + 1));
     if (type == null || !name.matches("[a-z]+\\.[a-z]+")) {
-      return Optional.empty();
+      throw noSuchFile(name);
     }
     try (InputStream file = ConsoleRoutes.class.getResourceAsStream(FOLDER + name)) {
-      return file == null
-          ? Optional.empty()
-          : Optional.of(
-              HttpResponse.create()
-                  .addHeader(RawHeader.create("Content-Security-Policy", POLICY))
-                  .withEntity(HttpEntities.create(type, file.readAllBytes())));
+      if (file == null) {
+        throw noSuchFile(name);
+      }
+      return Responses.of(type, file.readAllBytes())
+          .addHeader(RawHeader.create("Content-Security-Policy", POLICY));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -80,7 +80,7 @@ public final class KeyspaceRoutes {
                 Stream.of("mode", ENGINE, EVICTION, REDELIVER, GROW, BYTES, KEYS, WRITES))
             .toArray(String[]::new);
     return List.of(
-        query(Endpoint.KEYSPACES, Need.STATUS, KeyspaceRoutes::list, (_, list) -> list),
+        query(Endpoint.KEYSPACES, KeyspaceRoutes::list, (_, list) -> list),
         new Route(
             Endpoint.CREATE_KEYSPACE,
             Need.OPERATE,
@@ -95,12 +95,10 @@ public final class KeyspaceRoutes {
         command(Endpoint.THAW, context -> new AdminCommand.ThawKeyspace(context.path().text())),
         query(
             Endpoint.RESHARDINGS,
-            Need.STATUS,
             context -> context.commands().reshardings(),
             (_, all) -> ReshardingsJson.of(all)),
         query(
             Endpoint.PLAN_RESHARDING,
-            Need.STATUS,
             context -> context.commands().planResharding(context.path().text(), target(context)),
             (_, verdict) -> AdminRoute.accepted(verdict),
             "shards"),
@@ -319,14 +317,7 @@ public final class KeyspaceRoutes {
   }
 
   private static Optional<Integer> shards(RequestContext context) {
-    return context
-        .integer("shards")
-        .map(shards -> {
-          if (shards < 1 || shards > Keyspaces.MOST_SHARDS) {
-            throw Rejection.invalid("shards: %d is not from 1 to 1024".formatted(shards));
-          }
-          return shards.intValue();
-        });
+    return context.integer("shards", 1, Keyspaces.MOST_SHARDS).map(Long::intValue);
   }
 
   private static AdminCommand reshard(RequestContext context) {

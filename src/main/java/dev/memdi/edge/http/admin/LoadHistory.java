@@ -1,6 +1,5 @@
 package dev.memdi.edge.http.admin;
 
-import dev.memdi.access.Need;
 import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.HistoryJson;
@@ -80,7 +79,6 @@ public final class LoadHistory {
   public Route route() {
     return AdminRoute.query(
         Endpoint.HISTORY,
-        Need.STATUS,
         _ -> CompletableFuture.completedFuture(this),
         (_, history) -> history.at(System.nanoTime()));
   }

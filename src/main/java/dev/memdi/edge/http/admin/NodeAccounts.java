@@ -7,6 +7,8 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.jdk.Futures;
+import dev.memdi.cluster.actor.Extensions;
 import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.edge.http.route.RequestContext;
@@ -14,7 +16,6 @@ import dev.memdi.memory.MemoryAccount;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
@@ -23,13 +24,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
 /** Collects the memory accounts of all nodes. */
 public final class NodeAccounts implements Extension {
   private static final PeerNote QUESTION = new PeerNote(PeerNote.Topic.ACCOUNTS, 0, 0, Bytes.EMPTY);
-  private static final ExtensionId<NodeAccounts> ID =
-      new ExtensionId<>() {
-        @Override
-        public NodeAccounts createExtension(ActorSystem<?> system) {
-          return new NodeAccounts();
-        }
-      };
+  private static final ExtensionId<NodeAccounts> ID = Extensions.id(_ -> new NodeAccounts());
 
   private volatile Peers peers = Peers.none();
 
@@ -41,13 +36,12 @@ public final class NodeAccounts implements Extension {
 
   static CompletionStage<AccountsJson> ask(RequestContext context) {
     Peers peers = ID.apply(context.backend().system()).peers;
-    var asked = new CompletableFuture<SortedMap<NodeId, Bytes>>();
-    peers.ask(QUESTION, asked::complete);
-    return asked.thenApply(answers -> {
-      answers.put(peers.self(), peers.askSelf(QUESTION));
-      answers.values().removeIf(Bytes::isEmpty);
-      return new AccountsJson(answers.entrySet().stream().map(NodeAccounts::decode).toList());
-    });
+    return Futures.<SortedMap<NodeId, Bytes>>of(done -> peers.ask(QUESTION, done))
+        .thenApply(answers -> {
+          answers.put(peers.self(), peers.askSelf(QUESTION));
+          answers.values().removeIf(Bytes::isEmpty);
+          return new AccountsJson(answers.entrySet().stream().map(NodeAccounts::decode).toList());
+        });
   }
 
   private static Bytes encode(MemoryAccount account) {

@@ -33,7 +33,6 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -171,9 +170,6 @@ public final class ProbeRoutes {
   private CompletionStage<HttpResponse> metrics(RequestContext context) {
     HttpBackend backend = context.backend();
     return CompletableFuture.supplyAsync(() -> scrape(backend), backend.executor())
-        .thenApply(text ->
-            HttpResponse.create()
-                .withEntity(
-                    HttpEntities.create(PROMETHEUS, text.getBytes(StandardCharsets.UTF_8))));
+        .thenApply(text -> Responses.of(PROMETHEUS, text.getBytes(StandardCharsets.UTF_8)));
   }
 }

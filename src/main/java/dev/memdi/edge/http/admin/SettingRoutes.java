@@ -42,14 +42,9 @@ public final class SettingRoutes {
     return List.of(
         query(
             Endpoint.SETTINGS,
-            Need.STATUS,
             context -> context.commands().settings(),
             (_, settings) -> SettingsJson.of(settings)),
-        query(
-            Endpoint.SETUP,
-            Need.STATUS,
-            context -> context.commands().settings(),
-            SettingRoutes::setup),
+        query(Endpoint.SETUP, context -> context.commands().settings(), SettingRoutes::setup),
         new Route(Endpoint.CHANGE_SETTING, Need.OPERATE, Set.of("timeout"), SettingRoutes::put),
         command(Endpoint.RESET_SETTING, context -> change(context, Optional.empty())));
   }
@@ -92,13 +87,10 @@ public final class SettingRoutes {
   private static String value(String key, Bytes body, RequestContext context) {
     String value =
         Utf8.text(body).orElseThrow(() -> Rejection.invalid("the value is not UTF-8")).strip();
-    context
-        .backend()
-        .settings()
-        .problem(key, value)
-        .ifPresent(problem -> {
-          throw Rejection.invalid(problem);
-        });
+    Optional<String> problem = context.backend().settings().problem(key, value);
+    if (problem.isPresent()) {
+      throw Rejection.invalid(problem.get());
+    }
     return value;
   }
 

@@ -5,6 +5,7 @@ import dev.memdi.admin.json.Endpoint;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Revision;
 import dev.memdi.api.codec.CopyStream;
+import dev.memdi.api.jdk.Futures;
 import dev.memdi.api.resharding.Retirement;
 import dev.memdi.edge.http.route.GuardedServices;
 import dev.memdi.edge.http.route.ProblemType;
@@ -23,6 +24,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.javadsl.Source;
@@ -160,11 +163,7 @@ public final class BackupRoutes {
       throw Rejection.invalid(
           "the revisions of a leaderless keyspace follow the wall clock; they can't be raised");
     }
-    long above = context.integer("above").orElse(0L);
-    if (above < 0 || above > Revision.HIGHEST_FLOOR.index()) {
-      throw Rejection.invalid(
-          "above: %d is not from 0 to %s".formatted(above, Revision.HIGHEST_FLOOR));
-    }
+    long above = context.integer("above", 0, Revision.HIGHEST_FLOOR.index()).orElse(0L);
     long millis = System.currentTimeMillis();
     if (above > Revision.floorAt(millis + DAY_MILLIS).index()) {
       context.node().admitTo(RAISE, Need.OPERATE); // keyspaces that are created later inherit it
@@ -173,19 +172,12 @@ public final class BackupRoutes {
     long now = Revision.floorAt(millis).index();
     Revision floor = new Revision(Math.max(above, now));
     Duration timeout = context.sending().patience();
-    CompletableFuture<?>[] shards = new CompletableFuture<?>[router.shards()];
-    for (int shard = 0; shard < shards.length; shard++) {
-      CompletableFuture<Void> raised = new CompletableFuture<>();
-      shards[shard] = raised;
-      router.raise(
-          shard,
-          floor,
-          timeout,
-          refusal ->
-              refusal.ifPresentOrElse(
-                  why -> raised.completeExceptionally(new Rejection(context.node().problem(why))),
-                  () -> raised.complete(null)));
-    }
-    return CompletableFuture.allOf(shards).thenApply(_ -> Responses.empty(204));
+    IntFunction<CompletableFuture<Optional<Refusal>>> raise =
+        shard -> Futures.of(done -> router.raise(shard, floor, timeout, done));
+    return Futures.all(
+            IntStream.range(0, router.shards())
+                .mapToObj(raise)
+                .map(raised -> raised.thenAccept(context::rejectIf)))
+        .thenApply(_ -> Responses.empty(204));
   }
 }

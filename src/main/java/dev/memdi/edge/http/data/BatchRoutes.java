@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -127,14 +128,17 @@ public final class BatchRoutes {
   }
 
   private static Operation setMany(JsonFields fields, int max) {
-    return new Operation.SetMany(fields.list("sets", max, BatchRoutes::set));
+    return new Operation.SetMany(fields.list("sets", max, objects(BatchRoutes::set)));
   }
 
-  private static Operation.Set set(JsonNode node, String where) {
-    JsonFields fields = JsonFields.of(node, where);
-    Operation.Set set = set(fields);
-    fields.end();
-    return set;
+  /** Reads each element of a list as an object that has no further fields. */
+  private static <T> BiFunction<JsonNode, String, T> objects(Function<JsonFields, T> read) {
+    return (node, where) -> {
+      JsonFields fields = JsonFields.of(node, where);
+      T element = read.apply(fields);
+      fields.end();
+      return element;
+    };
   }
 
   private static Operation.Set set(JsonFields fields) {
@@ -147,16 +151,12 @@ public final class BatchRoutes {
 
   private static Operation batch(JsonFields fields, int max) {
     return new Operation.Batch(
-        fields.optionalList("conditions", max, BatchRoutes::check),
-        fields.list("operations", max, BatchRoutes::change));
+        fields.optionalList("conditions", max, objects(BatchRoutes::check)),
+        fields.list("operations", max, objects(BatchRoutes::change)));
   }
 
-  private static Operation.Check check(JsonNode node, String where) {
-    JsonFields fields = JsonFields.of(node, where);
-    Key key = key(fields);
-    Condition condition = condition(fields);
-    fields.end();
-    return new Operation.Check(key, condition);
+  private static Operation.Check check(JsonFields fields) {
+    return new Operation.Check(key(fields), condition(fields));
   }
 
   /**
@@ -184,20 +184,16 @@ public final class BatchRoutes {
     return new Condition.AtRevision(new Revision(index));
   }
 
-  private static Operation.Change change(JsonNode node, String where) {
-    JsonFields fields = JsonFields.of(node, where);
+  private static Operation.Change change(JsonFields fields) {
     String op = fields.text("op");
-    Operation.Change change =
-        switch (op) {
-          case "set" -> set(fields);
-          case "delete" -> Operation.Delete.of(key(fields));
-          case "incr" ->
-              new Operation.Increment(key(fields), fields.has("by") ? fields.integer("by") : 1);
-          case "append" -> new Operation.Append(key(fields), fields.bytes("value"));
-          default -> throw fields.wrong("op", "is not set, delete, incr or append: '" + op + "'");
-        };
-    fields.end();
-    return change;
+    return switch (op) {
+      case "set" -> set(fields);
+      case "delete" -> Operation.Delete.of(key(fields));
+      case "incr" ->
+          new Operation.Increment(key(fields), fields.has("by") ? fields.integer("by") : 1);
+      case "append" -> new Operation.Append(key(fields), fields.bytes("value"));
+      default -> throw fields.wrong("op", "is not set, delete, incr or append: '" + op + "'");
+    };
   }
 
   /** The key of each result. The conditions of a batch have no results. */
@@ -229,7 +225,7 @@ public final class BatchRoutes {
     switch (result) {
       case Result.Found found -> {
         json.writeBooleanField("found", true);
-        value(json, found.value(), found.revision().index());
+        Json.writeValue(json, found.value(), found.revision());
         Json.writeTtl(json, found.ttl());
       }
       case Result.Missing _ -> json.writeBooleanField("found", false);
@@ -241,7 +237,7 @@ public final class BatchRoutes {
         Json.writeRevision(json, deleted.revision().index());
         json.writeBooleanField("existed", deleted.existed());
       }
-      case Result.Updated updated -> value(json, updated.value(), updated.revision().index());
+      case Result.Updated updated -> Json.writeValue(json, updated.value(), updated.revision());
       case Result.Failed(Refusal refusal) -> {
         json.writeBooleanField("found", false);
         json.writeStringField("problem", Problem.of(refusal).detail());
@@ -254,10 +250,5 @@ public final class BatchRoutes {
           Result.Replied _ ->
           throw Responses.unexpected(result);
     }
-  }
-
-  private static void value(JsonGenerator json, Bytes value, long revision) throws IOException {
-    Json.writeBytes(json, "value", value);
-    Json.writeRevision(json, revision);
   }
 }

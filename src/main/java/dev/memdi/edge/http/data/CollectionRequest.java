@@ -16,6 +16,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
 import dev.memdi.edge.http.route.Json;
+import dev.memdi.edge.http.route.JsonFields;
 import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -133,11 +135,32 @@ record CollectionRequest(
   }
 
   /**
+   * Executes the changes in the body.
+   *
+   * @param additions names the part of the body that {@code read} gets the new elements from
+   */
+  CompletionStage<HttpResponse> change(
+      String additions, BiFunction<JsonFields, Integer, List<Element>> read) {
+    return context
+        .json()
+        .thenCompose(fields -> {
+          int max = context.limits().batchOperations();
+          List<Element> added = read.apply(fields, max);
+          List<Bytes> removed = fields.optionalStrings("remove", max);
+          fields.end();
+          if (added.isEmpty() && removed.isEmpty() && retiming().isEmpty()) {
+            throw Rejection.invalid("the body: name " + additions + " or 'remove'");
+          }
+          return change(new ElementEdit.Put(added, type == CollectionType.HASH), removed);
+        });
+  }
+
+  /**
    * Adds elements and removes others. Where there are leaders, all of it is done or nothing; in a
    * leaderless keyspace, each element is changed by itself. The key keeps its TTL, unless the
    * request has one.
    */
-  CompletionStage<HttpResponse> change(ElementEdit.Put put, List<Bytes> removed) {
+  private CompletionStage<HttpResponse> change(ElementEdit.Put put, List<Bytes> removed) {
     Set<Bytes> added = new HashSet<>();
     put.elements().forEach(element -> added.add(element.name()));
     for (Bytes name : removed) {
@@ -164,11 +187,6 @@ record CollectionRequest(
         });
   }
 
-  /** Whether the request changes the TTL. */
-  boolean hasTtl() {
-    return retiming().isPresent();
-  }
-
   private Optional<ElementEdit> retiming() {
     return switch (context.expiryOrKeep()) {
       case Expiry.Keep _ -> Optional.empty();
@@ -193,7 +211,7 @@ record CollectionRequest(
           if (!(results(done).getFirst() instanceof Result.Updated updated)) {
             throw Responses.unexpected(done.result());
           }
-          return KeyRoutes.updated(updated, done.assurance());
+          return KeyRoutes.newValue(updated.value(), updated.revision(), done.assurance());
         });
   }
 

@@ -1,12 +1,9 @@
 package dev.memdi.edge.http.data;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
-import dev.memdi.api.ElementEdit;
 import dev.memdi.edge.http.route.Json;
-import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
@@ -69,20 +66,11 @@ public final class CollectionRoutes {
   }
 
   private static CompletionStage<HttpResponse> changeMembers(RequestContext context) {
-    CollectionRequest set = set(context);
-    return context
-        .json()
-        .thenCompose(fields -> {
-          int max = context.limits().batchOperations();
-          List<Bytes> added = fields.optionalStrings("add", max);
-          List<Bytes> removed = fields.optionalStrings("remove", max);
-          fields.end();
-          if (added.isEmpty() && removed.isEmpty() && !set.hasTtl()) {
-            throw Rejection.invalid("the body: name members in 'add' or 'remove'");
-          }
-          return set.change(
-              new ElementEdit.Put(added.stream().map(Element::named).toList(), false), removed);
-        });
+    return set(context)
+        .change(
+            "members in 'add'",
+            (fields, max) ->
+                fields.optionalStrings("add", max).stream().map(Element::named).toList());
   }
 
   private static CollectionRequest hash(RequestContext context) {
@@ -113,21 +101,12 @@ public final class CollectionRoutes {
   }
 
   private static CompletionStage<HttpResponse> changeFields(RequestContext context) {
-    CollectionRequest hash = hash(context);
-    return context
-        .json()
-        .thenCompose(fields -> {
-          int max = context.limits().batchOperations();
-          List<Element> set = new ArrayList<>();
-          fields
-              .optionalMap("set", max)
-              .forEach((name, value) -> set.add(new Element(name, value)));
-          List<Bytes> removed = fields.optionalStrings("remove", max);
-          fields.end();
-          if (set.isEmpty() && removed.isEmpty() && !hash.hasTtl()) {
-            throw Rejection.invalid("the body: name fields in 'set' or 'remove'");
-          }
-          return hash.change(new ElementEdit.Put(set, true), removed);
-        });
+    return hash(context)
+        .change(
+            "fields in 'set'",
+            (fields, max) ->
+                fields.optionalMap("set", max).entrySet().stream()
+                    .map(field -> new Element(field.getKey(), field.getValue()))
+                    .toList());
   }
 }

@@ -1,7 +1,6 @@
 package dev.memdi.edge.http.data;
 
 import dev.memdi.api.Condition;
-import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Revision;
@@ -62,12 +61,6 @@ record Conditions(Optional<EntityTags> match, Optional<EntityTags> noneMatch) {
    * list of tags is tried in steps: a refusal contains the current revision, and if that one is
    * allowed, it is the next condition.
    */
-  CompletionStage<Outcome.Done> submit(
-      RequestContext.Sending sending, Function<Condition, Operation> write) {
-    return submit(condition -> sending.submit(write.apply(condition)));
-  }
-
-  /** Like {@link #submit(RequestContext.Sending, Function)}, for a caller that sends the write. */
   CompletionStage<Outcome.Done> submit(Function<Condition, CompletionStage<Outcome.Done>> write) {
     return arePresent() ? attempt(write, first(), ATTEMPTS) : write.apply(Condition.ALWAYS);
   }

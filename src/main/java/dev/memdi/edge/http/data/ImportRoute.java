@@ -14,6 +14,7 @@ import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.codec.OperationCodec;
 import dev.memdi.api.codec.OutcomeCodec;
+import dev.memdi.api.jdk.Futures;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.registry.CommandSteps;
 import dev.memdi.command.registry.IndexCommand;
@@ -116,15 +117,11 @@ public final class ImportRoute {
 
   private static CompletionStage<HttpResponse> execute(
       RequestContext.Sending sending, List<Operation> writes) {
-    List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
-    for (Operation write : writes) {
-      outcomes.add(new CompletableFuture<>());
-      sending.restore(write, outcomes.getLast()::complete);
-    }
-    return CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
-        .thenApply(_ -> {
+    return Futures.all(
+            writes.stream().map(write -> Futures.<Outcome>of(done -> sending.restore(write, done))))
+        .thenApply(outcomes -> {
           ByteWriter out = new ByteWriter();
-          outcomes.forEach(outcome -> OutcomeCodec.write(outcome.join(), out));
+          outcomes.forEach(outcome -> OutcomeCodec.write(outcome, out));
           return Responses.bytes(out.toBytes());
         });
   }

@@ -138,13 +138,13 @@ public final class KeyRoutes {
     return context
         .body()
         .readValue(context.limits().value())
-        .thenCompose(value -> {
-          Function<Condition, Operation> write =
-              condition -> new Operation.Set(key, value, expiry, condition);
-          return seen.map(condition -> sending.submit(write.apply(condition)))
-              .orElseGet(() ->
-                  VersionResponses.orContext(sending, key, conditions.submit(sending, write)));
-        })
+        .thenCompose(value ->
+            write(
+                sending,
+                key,
+                seen,
+                conditions,
+                condition -> new Operation.Set(key, value, expiry, condition)))
         .thenApply(done -> {
           Result.Written written = Responses.result(done, Result.Written.class);
           return Responses.empty(written.created() ? 201 : 200)
@@ -156,14 +156,8 @@ public final class KeyRoutes {
   private static CompletionStage<HttpResponse> delete(RequestContext context) {
     Key key = context.key();
     Sending sending = context.sending();
-    return VersionResponses.condition(context)
-        .map(seen -> sending.submit(new Operation.Delete(key, seen)))
-        .orElseGet(() ->
-            VersionResponses.orContext(
-                sending,
-                key,
-                Conditions.of(context)
-                    .submit(sending, condition -> new Operation.Delete(key, condition))))
+    Optional<Condition> seen = VersionResponses.condition(context);
+    return write(sending, key, seen, Conditions.of(context), it -> new Operation.Delete(key, it))
         .thenApply(done -> {
           Result.Deleted deleted = Responses.result(done, Result.Deleted.class);
           List<HttpHeader> assurance = Responses.assurance(done.assurance());
@@ -174,6 +168,19 @@ public final class KeyRoutes {
               .addHeader(RawHeader.create("Memdi-Revision", deleted.revision().toString()))
               .addHeaders(assurance);
         });
+  }
+
+  /** Writes with the context that the client has seen, or else with its conditional headers. */
+  private static CompletionStage<Outcome.Done> write(
+      Sending sending,
+      Key key,
+      Optional<Condition> seen,
+      Conditions conditions,
+      Function<Condition, Operation> write) {
+    return seen.isPresent()
+        ? sending.submit(write.apply(seen.get()))
+        : VersionResponses.orContext(
+            sending, key, conditions.submit(condition -> sending.submit(write.apply(condition))));
   }
 
   private static CompletionStage<HttpResponse> increment(RequestContext context) {
@@ -195,11 +202,8 @@ public final class KeyRoutes {
   }
 
   private static HttpResponse updated(Outcome.Done done) {
-    return updated(Responses.result(done, Result.Updated.class), done.assurance());
-  }
-
-  static HttpResponse updated(Result.Updated updated, Assurance assurance) {
-    return newValue(updated.value(), updated.revision(), assurance);
+    Result.Updated updated = Responses.result(done, Result.Updated.class);
+    return newValue(updated.value(), updated.revision(), done.assurance());
   }
 
   private static CompletionStage<HttpResponse> compareAndSet(RequestContext context) {
@@ -231,13 +235,8 @@ public final class KeyRoutes {
         value, Responses.result(done, Result.Written.class).revision(), done.assurance());
   }
 
-  private static HttpResponse newValue(Bytes value, Revision revision, Assurance assurance) {
-    return Responses.object(
-            assurance,
-            json -> {
-              Json.writeBytes(json, "value", value);
-              Json.writeRevision(json, revision.index());
-            })
+  static HttpResponse newValue(Bytes value, Revision revision, Assurance assurance) {
+    return Responses.object(assurance, json -> Json.writeValue(json, value, revision))
         .addHeader(Conditions.tag(revision));
   }
 

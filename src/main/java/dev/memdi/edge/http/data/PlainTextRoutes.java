@@ -3,7 +3,7 @@ package dev.memdi.edge.http.data;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
-import dev.memdi.api.Result;
+import dev.memdi.api.Outcome;
 import dev.memdi.config.Limits;
 import dev.memdi.edge.http.route.PercentCoding;
 import dev.memdi.edge.http.route.Rejection;
@@ -16,10 +16,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.util.ByteString;
 
 /** Plain-text routes, compatible with the mmapd server: a form sets a key, and text returns it. */
 public final class PlainTextRoutes {
@@ -46,8 +44,7 @@ public final class PlainTextRoutes {
         .body()
         .read("the form", longestForm(context.limits()))
         .thenCompose(form -> sending.submit(Operation.Set.of(key, value(form))))
-        .thenApply(
-            done -> Responses.text("OK\n").addHeaders(Responses.assurance(done.assurance())));
+        .thenApply(done -> text(Bytes.utf8("OK\n"), done));
   }
 
   private static long longestForm(Limits limits) {
@@ -91,12 +88,11 @@ public final class PlainTextRoutes {
     return context
         .sending()
         .submit(new Operation.Get(key))
-        .thenApply(done -> {
-          Result.Found found = KeyRoutes.found(key, done);
-          ByteString value = ByteString.fromArrayUnsafe(found.value().array());
-          return HttpResponse.create()
-              .withEntity(HttpEntities.create(ContentTypes.TEXT_PLAIN_UTF8, value))
-              .addHeaders(Responses.assurance(done.assurance()));
-        });
+        .thenApply(done -> text(KeyRoutes.found(key, done).value(), done));
+  }
+
+  private static HttpResponse text(Bytes body, Outcome.Done done) {
+    return Responses.of(ContentTypes.TEXT_PLAIN_UTF8, body.array())
+        .addHeaders(Responses.assurance(done.assurance()));
   }
 }

@@ -56,10 +56,7 @@ public final class PrefixRoute {
 
   private PrefixRoute(RequestContext context) {
     context.refuseHeaders("Memdi-Databases");
-    long limit = context.integer("limit").orElse(20L);
-    if (limit < 1 || limit > MAX_GROUPS) {
-      throw Rejection.invalid("limit: %d is not from 1 to %d".formatted(limit, MAX_GROUPS));
-    }
+    long limit = context.integer("limit", 1, MAX_GROUPS).orElse(20L);
     this.context = context;
     this.prefix = context.bytes("prefix").orElse(Bytes.EMPTY);
     this.type = ScanRoutes.type(context);
@@ -110,7 +107,7 @@ public final class PrefixRoute {
     return readUntil(System.nanoTime() + LINE_NANOS)
         .thenApply(_ ->
             new Line(
-                Bytes.wrap(Json.document(this::write)),
+                Bytes.wrap(Json.document(Json.object(this::write))),
                 cursors.isEmpty(),
                 GROUP_BYTES * groups.size()));
   }
@@ -162,7 +159,6 @@ public final class PrefixRoute {
   }
 
   private void write(JsonGenerator json) throws IOException {
-    json.writeStartObject();
     json.writeBooleanField("done", cursors.isEmpty());
     writeSum(json, groups.all().keys(), groups.all().bytes());
     long otherKeys = groups.all().keys() - groups.ungrouped().keys();
@@ -184,7 +180,6 @@ public final class PrefixRoute {
     json.writeEndObject();
     json.writeObjectFieldStart("ungrouped");
     writeSum(json, groups.ungrouped().keys(), groups.ungrouped().bytes());
-    json.writeEndObject();
     json.writeEndObject();
   }
 

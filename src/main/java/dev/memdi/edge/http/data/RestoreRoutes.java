@@ -17,6 +17,7 @@ import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.api.codec.CopyStream;
 import dev.memdi.api.codec.DecodeBudget;
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.jdk.Futures;
 import dev.memdi.command.registry.CommandSteps;
 import dev.memdi.command.registry.IndexCommand;
 import dev.memdi.command.registry.ScriptCommand;
@@ -33,7 +34,6 @@ import dev.memdi.routing.guard.SizeCheck;
 import dev.memdi.search.StoredIndex;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,21 +72,19 @@ final class RestoreRoutes {
     return withPage(
         context,
         MAX_STRINGS,
-        (body, budget) -> {
-          List<Result.Entry> page = entries(body, budget);
-          byte[] present = new byte[page.size()];
-          var reads = new CompletableFuture<?>[page.size()];
-          Arrays.setAll(
-              reads,
-              i ->
-                  sending
-                      .submit(new Operation.Contains(page.get(i).key()))
-                      .thenAccept(
-                          it -> present[i] = (byte) (it.result() instanceof Result.Found ? 1 : 0))
-                      .toCompletableFuture());
-          return CompletableFuture.allOf(reads)
-              .thenApply(_ -> Responses.bytes(Bytes.wrap(present)));
-        });
+        (body, budget) ->
+            Futures.all(
+                    entries(body, budget).stream()
+                        .map(entry -> sending.submit(new Operation.Contains(entry.key()))))
+                .thenApply(RestoreRoutes::presence));
+  }
+
+  private static HttpResponse presence(List<Outcome.Done> reads) {
+    byte[] present = new byte[reads.size()];
+    for (int i = 0; i < present.length; i++) {
+      present[i] = (byte) (reads.get(i).result() instanceof Result.Found ? 1 : 0);
+    }
+    return Responses.bytes(Bytes.wrap(present));
   }
 
   /** Replaces each key with a string. */
@@ -97,9 +95,9 @@ final class RestoreRoutes {
         context,
         MAX_STRINGS,
         (body, budget) -> {
-          Optional<CompletionStage<HttpResponse>> undecoded = lasting(context, sending, body);
-          if (undecoded.isPresent()) {
-            return undecoded.get();
+          List<CompletableFuture<Outcome.Done>> undecoded = lasting(sending, body);
+          if (!undecoded.isEmpty()) {
+            return checked(context, undecoded).thenApply(_ -> Responses.empty(204));
           }
           List<Result.Entry> page = entries(body, budget);
           List<Step> steps = new ArrayList<>();
@@ -127,38 +125,28 @@ final class RestoreRoutes {
   }
 
   /** Writes strings without TTLs as a pipeline's sets are written: they stay bytes. */
-  private static Optional<CompletionStage<HttpResponse>> lasting(
-      RequestContext context, Sending sending, Bytes body) {
+  private static List<CompletableFuture<Outcome.Done>> lasting(Sending sending, Bytes body) {
     PlainSets sets = new PlainSets(body.array(), MAX_STRINGS);
-    List<CompletableFuture<Outcome.Done>> all =
-        !body.isEmpty() && CopyStream.findLasting(body, sets::add)
-            ? sending.restore(sets)
-            : List.of();
-    return all.isEmpty()
-        ? Optional.empty()
-        : Optional.of(checked(context, all).thenApply(_ -> Responses.empty(204)));
+    return !body.isEmpty() && CopyStream.findLasting(body, sets::add)
+        ? sending.restore(sets)
+        : List.of();
   }
 
   private static CompletionStage<?> checked(
       RequestContext context, List<CompletableFuture<Outcome.Done>> writes) {
-    return CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new))
-        .thenRun(() -> writes.forEach(done -> check(context, done.join())));
+    return Futures.all(writes.stream())
+        .thenAccept(all -> all.forEach(done -> check(context, done)));
   }
 
   /** Any shard's copy of a definition restores it in all shards, however many there are now. */
   private static CompletionStage<?> restoreIndexes(
       RequestContext context, Sending sending, List<Result.Entry> indexes) {
     Bytes command = Bytes.utf8(IndexCommand.RESTORE.word());
-    return CompletableFuture.allOf(
+    return Futures.all(
         indexes.stream()
-            .map(
-                index -> CommandSteps.operation(IndexCommand.step(List.of(command, index.value()))))
-            .map(write ->
-                sending
-                    .restore(write)
-                    .thenAccept(done -> check(context, done))
-                    .toCompletableFuture())
-            .toArray(CompletableFuture[]::new));
+            .map(index -> IndexCommand.step(List.of(command, index.value())))
+            .map(step -> sending.restore(CommandSteps.operation(step)))
+            .map(write -> write.thenAccept(done -> check(context, done))));
   }
 
   private static Step step(Result.Entry string, Condition condition) {
@@ -258,11 +246,9 @@ final class RestoreRoutes {
    * because a call in between would copy a replaced library again.
    */
   private static CompletionStage<?> deleteCopiesOfFunctions(Sending sending) {
-    return CompletableFuture.allOf(
-        Database.hiddenInEachShard(ScriptCommand.COPIED_FUNCTIONS, sending.router().shards())
-            .stream()
-            .map(key -> sending.restore(Operation.Delete.of(key)).toCompletableFuture())
-            .toArray(CompletableFuture[]::new));
+    var copies =
+        Database.hiddenInEachShard(ScriptCommand.COPIED_FUNCTIONS, sending.router().shards());
+    return Futures.all(copies.stream().map(key -> sending.restore(Operation.Delete.of(key))));
   }
 
   /** An empty body is a page without keys. A restore of 0.6.0 begins with one. */
@@ -322,14 +308,13 @@ final class RestoreRoutes {
                     .toCompletableFuture())
             .toList();
     return checked(context, all)
-        .thenApply(_ -> {
-          return conditions.arePresent()
-                  && all.size() == 1
-                  && all.getFirst().join().result() instanceof Result.Many(var results)
-                  && results.getLast() instanceof Result.Failed(Refusal.ConditionFailed failed)
-              ? Optional.of(failed.revision()).filter(it -> !it.equals(Revision.NONE))
-              : Optional.empty();
-        });
+        .thenApply(_ ->
+            conditions.arePresent()
+                    && all.size() == 1
+                    && all.getFirst().join().result() instanceof Result.Many(var results)
+                    && results.getLast() instanceof Result.Failed(Refusal.ConditionFailed failed)
+                ? Optional.of(failed.revision()).filter(it -> !it.equals(Revision.NONE))
+                : Optional.empty());
   }
 
   private static Operation onlyIf(Condition condition, Operation.Steps write) {

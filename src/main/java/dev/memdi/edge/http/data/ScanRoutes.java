@@ -10,7 +10,9 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
+import dev.memdi.api.jdk.Futures;
 import dev.memdi.command.scan.Glob;
+import dev.memdi.config.Limits;
 import dev.memdi.edge.http.route.Json;
 import dev.memdi.edge.http.route.PercentCoding;
 import dev.memdi.edge.http.route.Rejection;
@@ -82,11 +84,10 @@ public final class ScanRoutes {
 
   private static CompletionStage<HttpResponse> countEachDatabase(RequestContext context) {
     RequestContext.Sending sending = context.sending().toAllDatabases();
-    List<CompletableFuture<Outcome.Done>> counts =
-        IntStream.range(0, context.hasDatabases() ? Database.COUNT : 1)
-            .mapToObj(each ->
-                sending.submit(new Operation.Count(Database.prefix(each))).toCompletableFuture())
-            .toList();
+    CompletableFuture<List<Outcome.Done>> counted =
+        Futures.all(
+            IntStream.range(0, context.hasDatabases() ? Database.COUNT : 1)
+                .mapToObj(each -> sending.submit(new Operation.Count(Database.prefix(each)))));
     String keyspace = sending.router().keyspace().name();
     boolean readsAll = context.node().caller().user().grants().keys(Verb.READ, keyspace).isAll();
     CompletionStage<Long> internal =
@@ -95,20 +96,19 @@ public final class ScanRoutes {
                 .submit(new Operation.Count(Database.prefix(Database.SCRIPTS)))
                 .thenApply(ScanRoutes::keys)
             : CompletableFuture.completedFuture(0L);
-    return CompletableFuture.allOf(counts.toArray(CompletableFuture<?>[]::new))
-        .thenCombine(
-            internal,
-            (_, own) ->
-                Responses.object(
-                    counts.getFirst().join().assurance(),
-                    json -> {
-                      json.writeArrayFieldStart("keys");
-                      for (var count : counts) {
-                        json.writeNumber(keys(count.join()));
-                      }
-                      json.writeEndArray();
-                      json.writeNumberField("internal", own);
-                    }));
+    return counted.thenCombine(
+        internal,
+        (counts, own) ->
+            Responses.object(
+                counts.getFirst().assurance(),
+                json -> {
+                  json.writeArrayFieldStart("keys");
+                  for (var count : counts) {
+                    json.writeNumber(keys(count));
+                  }
+                  json.writeEndArray();
+                  json.writeNumberField("internal", own);
+                }));
   }
 
   private static CompletionStage<HttpResponse> scanOrCount(RequestContext context) {
@@ -172,12 +172,11 @@ public final class ScanRoutes {
 
   /** The number of entries that a page may have. */
   static int limit(RequestContext context) {
-    int max = context.limits().scan();
-    long limit = context.integer("limit").orElse((long) context.limits().defaultPage());
-    if (limit < 1 || limit > max) {
-      throw Rejection.invalid("limit: %d is not from 1 to %d".formatted(limit, max));
-    }
-    return (int) limit;
+    Limits limits = context.limits();
+    return context
+        .integer("limit", 1, limits.scan())
+        .map(Long::intValue)
+        .orElse(limits.defaultPage());
   }
 
   private static CompletionStage<HttpResponse> scan(

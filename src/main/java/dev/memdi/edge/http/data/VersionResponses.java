@@ -78,8 +78,7 @@ final class VersionResponses {
               json.writeArrayFieldStart("versions");
               for (Result.Found version : all.versions()) {
                 json.writeStartObject();
-                Json.writeBytes(json, "value", version.value());
-                Json.writeRevision(json, version.revision().index());
+                Json.writeValue(json, version.value(), version.revision());
                 json.writeEndObject();
               }
               json.writeEndArray();

@@ -105,8 +105,13 @@ public final class ConnectionInput implements Intake.Source {
     resume.run();
   }
 
+  /** Whether the client waits for the server, so that its silence is not idleness. */
+  public boolean isWorking() {
+    return working.getAsBoolean();
+  }
+
   private boolean lacksInput() {
-    return expected != NO_BODY || !working.getAsBoolean();
+    return expected != NO_BODY || !isWorking();
   }
 
   @Override

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Revision;
 import dev.memdi.api.codec.DecodeBudget;
 import dev.memdi.config.Limits;
 import dev.memdi.memory.MemoryAccount;
@@ -64,6 +65,15 @@ public final class Json {
     void to(JsonGenerator json) throws IOException;
   }
 
+  /** Writes an object with these fields. */
+  public static Writing object(Writing fields) {
+    return json -> {
+      json.writeStartObject();
+      fields.to(json);
+      json.writeEndObject();
+    };
+  }
+
   public static byte[] write(Writing writing) {
     ByteArrayBuilder bytes = new ByteArrayBuilder(256); // it grows without a copy
     write(writing, bytes);
@@ -108,6 +118,13 @@ public final class Json {
     if (revision >= 1L << 53) {
       json.writeStringField("revisionText", Long.toString(revision));
     }
+  }
+
+  /** Writes the fields {@code value} and {@code revision}. */
+  public static void writeValue(JsonGenerator json, Bytes value, Revision revision)
+      throws IOException {
+    writeBytes(json, "value", value);
+    writeRevision(json, revision.index());
   }
 
   /** Writes the field {@code ttlMillis}, if there is a TTL. */

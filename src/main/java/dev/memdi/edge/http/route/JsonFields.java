@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
 /**
  * Reads the fields of a JSON object strictly. A field that is missing, unknown or of the wrong type
@@ -47,19 +48,24 @@ public final class JsonFields {
     return has(name) && object.get(name).isNull();
   }
 
+  /** The field of that name, which must be there. {@code otherwise} says why it does not fit. */
+  private JsonNode field(String name, Predicate<JsonNode> fits, String otherwise) {
+    if (!has(name)) {
+      throw missing(name);
+    }
+    JsonNode node = object.get(name);
+    if (!fits.test(node)) {
+      throw wrong(name, otherwise);
+    }
+    return node;
+  }
+
   public String text(String name) {
-    return optionalText(name).orElseThrow(() -> missing(name));
+    return field(name, JsonNode::isTextual, "is not a string").textValue();
   }
 
   public Optional<String> optionalText(String name) {
-    if (!has(name)) {
-      return Optional.empty();
-    }
-    JsonNode node = object.get(name);
-    if (!node.isTextual()) {
-      throw wrong(name, "is not a string");
-    }
-    return Optional.of(node.textValue());
+    return has(name) ? Optional.of(text(name)) : Optional.empty();
   }
 
   /** Reads a text field, or the base64 field of the same name. */
@@ -102,14 +108,8 @@ public final class JsonFields {
   }
 
   public long integer(String name) {
-    if (!has(name)) {
-      throw missing(name);
-    }
-    JsonNode node = object.get(name);
-    if (!node.isIntegralNumber() || !node.canConvertToLong()) {
-      throw wrong(name, "is not a signed 64-bit integer");
-    }
-    return node.longValue();
+    Predicate<JsonNode> isLong = node -> node.isIntegralNumber() && node.canConvertToLong();
+    return field(name, isLong, "is not a signed 64-bit integer").longValue();
   }
 
   /** Reads an integer that may be given as a string, since JavaScript rounds large numbers. */
@@ -125,14 +125,7 @@ public final class JsonFields {
   }
 
   public boolean flag(String name) {
-    if (!has(name)) {
-      throw missing(name);
-    }
-    JsonNode node = object.get(name);
-    if (!node.isBoolean()) {
-      throw wrong(name, "is not true or false");
-    }
-    return node.booleanValue();
+    return field(name, JsonNode::isBoolean, "is not true or false").booleanValue();
   }
 
   /** A list of at least one element and at most {@code max}; see {@link #optionalList}. */
@@ -149,10 +142,7 @@ public final class JsonFields {
     if (!has(name)) {
       return List.of();
     }
-    JsonNode node = object.get(name);
-    if (!node.isArray()) {
-      throw wrong(name, "is not an array");
-    }
+    JsonNode node = field(name, JsonNode::isArray, "is not an array");
     checkSize(name, node, max);
     List<T> list = new ArrayList<>(node.size());
     node.forEach(each -> list.add(element.apply(each, name + "[" + list.size() + "]")));
@@ -193,10 +183,7 @@ public final class JsonFields {
     if (!has(name)) {
       return;
     }
-    JsonNode node = object.get(name);
-    if (!node.isObject()) {
-      throw wrong(name, "is not a JSON object");
-    }
+    JsonNode node = field(name, JsonNode::isObject, "is not a JSON object");
     checkSize(name, node, max);
     for (Map.Entry<String, JsonNode> entry : node.properties()) {
       String place = name + "." + entry.getKey();

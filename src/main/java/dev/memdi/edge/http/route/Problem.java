@@ -1,9 +1,11 @@
 package dev.memdi.edge.http.route;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Revision;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,11 +13,9 @@ import java.util.OptionalLong;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpCharsets;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
@@ -128,60 +128,20 @@ public record Problem(
     return new Problem(type, status, detail, OptionalLong.of(current.index()), headers);
   }
 
-  /** Whether the operation may have been executed. */
-  private String outcome() {
-    return switch (type) {
-      case UNKNOWN, INTERNAL -> "unknown";
-      case INVALID,
-          NO_SUCH_KEYSPACE,
-          CROSS_SHARD,
-          UNAUTHENTICATED,
-          DENIED,
-          FOREIGN_ORIGIN,
-          NOT_FOUND,
-          NO_SUCH_ROUTE,
-          METHOD_NOT_ALLOWED,
-          BODY_TIMEOUT,
-          IMPOSSIBLE,
-          SIBLINGS,
-          CONTEXT_MISSING,
-          CONDITION_FAILED,
-          TOO_LARGE,
-          UNSUPPORTED_ENCODING,
-          WRONG_TYPE,
-          NOT_AN_INTEGER,
-          OVERFLOW,
-          ACK_UNAVAILABLE,
-          NEEDS_LEADER,
-          FROZEN,
-          STANDBY,
-          BUSY,
-          NOT_READY,
-          UNAVAILABLE,
-          FULL,
-          DISK_FULL,
-          QUOTA ->
-          "refused";
-    };
+  public HttpResponse response() {
+    return Responses.of(JSON, Json.document(Json.object(this::write)))
+        .withStatus(status)
+        .addHeaders(headers);
   }
 
-  public HttpResponse response() {
-    byte[] body =
-        Json.document(json -> {
-          json.writeStartObject();
-          json.writeStringField("type", type.uri());
-          json.writeStringField("title", type.title());
-          json.writeNumberField("status", status);
-          json.writeStringField("detail", detail);
-          json.writeStringField("outcome", outcome());
-          if (revision.isPresent()) {
-            Json.writeRevision(json, revision.getAsLong());
-          }
-          json.writeEndObject();
-        });
-    return HttpResponse.create()
-        .withStatus(StatusCodes.get(status))
-        .addHeaders(headers)
-        .withEntity(HttpEntities.create(JSON, body));
+  private void write(JsonGenerator json) throws IOException {
+    json.writeStringField("type", type.uri());
+    json.writeStringField("title", type.title());
+    json.writeNumberField("status", status);
+    json.writeStringField("detail", detail);
+    json.writeStringField("outcome", type.outcome());
+    if (revision.isPresent()) {
+      Json.writeRevision(json, revision.getAsLong());
+    }
   }
 }

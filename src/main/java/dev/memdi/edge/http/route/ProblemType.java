@@ -4,48 +4,60 @@ import java.util.Locale;
 
 /** The types of problems. Their names are part of the interface, so they must not change. */
 public enum ProblemType {
-  INVALID(400, "The request is invalid"),
-  NO_SUCH_KEYSPACE(400, "Unknown keyspace"),
-  CROSS_SHARD(400, "The keys are in different shards"),
-  UNAUTHENTICATED(401, "The request needs a user"),
-  DENIED(403, "The user may not do this"),
-  FOREIGN_ORIGIN(403, "The request comes from another site"),
-  NOT_FOUND(404, "Not found"),
-  NO_SUCH_ROUTE(404, "Unknown route"),
-  METHOD_NOT_ALLOWED(405, "The route does not support this method"),
-  BODY_TIMEOUT(408, "The body did not arrive in time"),
-  IMPOSSIBLE(409, "This is not possible now"),
-  SIBLINGS(409, "The key has several versions"),
-  CONTEXT_MISSING(409, "The write needs a context"),
-  CONDITION_FAILED(412, "The condition does not hold"),
-  TOO_LARGE(413, "A size limit is exceeded"),
-  UNSUPPORTED_ENCODING(415, "The encoding of the body is not supported"),
-  WRONG_TYPE(422, "The key holds another type"),
-  NOT_AN_INTEGER(422, "The value is not an integer"),
-  OVERFLOW(422, "The integer would overflow"),
-  ACK_UNAVAILABLE(422, "The ack is not available"),
-  NEEDS_LEADER(422, "The keyspace has no leaders"),
-  FROZEN(423, "The keyspace is frozen"),
-  STANDBY(423, "The cluster is a standby"),
-  BUSY(429, "Too many requests are waiting"),
-  INTERNAL(500, "Internal error"),
-  NOT_READY(503, "The node is not ready"),
-  UNAVAILABLE(503, "No node can serve the request now"),
-  UNKNOWN(504, "It is unknown whether the operation was done"),
-  FULL(507, "The memory for data is full"),
-  DISK_FULL(507, "The disk of a node is full"),
-  QUOTA(507, "The quota of the keyspace is used up");
+  INVALID(400, Outcome.REFUSED, "The request is invalid"),
+  NO_SUCH_KEYSPACE(400, Outcome.REFUSED, "Unknown keyspace"),
+  CROSS_SHARD(400, Outcome.REFUSED, "The keys are in different shards"),
+  UNAUTHENTICATED(401, Outcome.REFUSED, "The request needs a user"),
+  DENIED(403, Outcome.REFUSED, "The user may not do this"),
+  FOREIGN_ORIGIN(403, Outcome.REFUSED, "The request comes from another site"),
+  NOT_FOUND(404, Outcome.REFUSED, "Not found"),
+  NO_SUCH_ROUTE(404, Outcome.REFUSED, "Unknown route"),
+  METHOD_NOT_ALLOWED(405, Outcome.REFUSED, "The route does not support this method"),
+  BODY_TIMEOUT(408, Outcome.REFUSED, "The body did not arrive in time"),
+  IMPOSSIBLE(409, Outcome.REFUSED, "This is not possible now"),
+  SIBLINGS(409, Outcome.REFUSED, "The key has several versions"),
+  CONTEXT_MISSING(409, Outcome.REFUSED, "The write needs a context"),
+  CONDITION_FAILED(412, Outcome.REFUSED, "The condition does not hold"),
+  TOO_LARGE(413, Outcome.REFUSED, "A size limit is exceeded"),
+  UNSUPPORTED_ENCODING(415, Outcome.REFUSED, "The encoding of the body is not supported"),
+  WRONG_TYPE(422, Outcome.REFUSED, "The key holds another type"),
+  NOT_AN_INTEGER(422, Outcome.REFUSED, "The value is not an integer"),
+  OVERFLOW(422, Outcome.REFUSED, "The integer would overflow"),
+  ACK_UNAVAILABLE(422, Outcome.REFUSED, "The ack is not available"),
+  NEEDS_LEADER(422, Outcome.REFUSED, "The keyspace has no leaders"),
+  FROZEN(423, Outcome.REFUSED, "The keyspace is frozen"),
+  STANDBY(423, Outcome.REFUSED, "The cluster is a standby"),
+  BUSY(429, Outcome.REFUSED, "Too many requests are waiting"),
+  INTERNAL(500, Outcome.UNKNOWN, "Internal error"),
+  NOT_READY(503, Outcome.REFUSED, "The node is not ready"),
+  UNAVAILABLE(503, Outcome.REFUSED, "No node can serve the request now"),
+  UNKNOWN(504, Outcome.UNKNOWN, "It is unknown whether the operation was done"),
+  FULL(507, Outcome.REFUSED, "The memory for data is full"),
+  DISK_FULL(507, Outcome.REFUSED, "The disk of a node is full"),
+  QUOTA(507, Outcome.REFUSED, "The quota of the keyspace is used up");
+
+  /** Whether the operation may have been executed. */
+  private enum Outcome {
+    REFUSED,
+    UNKNOWN
+  }
 
   private final int status;
+  private final Outcome outcome;
   private final String title;
 
-  ProblemType(int status, String title) {
+  ProblemType(int status, Outcome outcome, String title) {
     this.status = status;
+    this.outcome = outcome;
     this.title = title;
   }
 
   int status() {
     return status;
+  }
+
+  String outcome() {
+    return RequestContext.word(outcome);
   }
 
   String title() {

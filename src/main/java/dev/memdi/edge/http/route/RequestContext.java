@@ -107,11 +107,7 @@ public record RequestContext(
    * SELECT}.
    */
   public int database() {
-    long database = integer("database").orElse(0L);
-    if (database < 0 || database >= Database.COUNT) {
-      throw Rejection.invalid(
-          "database: %d is not from 0 to %d".formatted(database, Database.COUNT - 1));
-    }
+    long database = integer("database", 0, Database.COUNT - 1).orElse(0L);
     if (database == 0) {
       return 0;
     }
@@ -206,6 +202,16 @@ public record RequestContext(
                 "%s: '%s' is not a signed 64-bit integer".formatted(parameter, text));
           }
         });
+  }
+
+  /** Rejects the request if the parameter is outside of that range. */
+  public Optional<Long> integer(String parameter, long min, long max) {
+    Optional<Long> given = integer(parameter);
+    if (given.isPresent() && (given.get() < min || given.get() > max)) {
+      throw Rejection.invalid(
+          "%s: %d is not from %d to %d".formatted(parameter, given.get(), min, max));
+    }
+    return given;
   }
 
   /**
@@ -303,18 +309,13 @@ public record RequestContext(
       return standard;
     }
     E[] all = standard.getDeclaringClass().getEnumConstants();
-    return Stream.of(all)
-        .filter(e -> word(e).equals(given.get()))
-        .findFirst()
-        .orElseThrow(() ->
-            Rejection.invalid(
-                "%s: '%s' is not one of %s"
-                    .formatted(
-                        parameter,
-                        given.get(),
-                        Stream.of(all)
-                            .map(RequestContext::word)
-                            .collect(Collectors.joining(", ")))));
+    for (E constant : all) {
+      if (word(constant).equals(given.get())) {
+        return constant;
+      }
+    }
+    String words = Stream.of(all).map(RequestContext::word).collect(Collectors.joining(", "));
+    throw Rejection.invalid("%s: '%s' is not one of %s".formatted(parameter, given.get(), words));
   }
 
   public static String word(Enum<?> constant) {
@@ -375,14 +376,14 @@ public record RequestContext(
     }
 
     /** Submits {@code operation}; completes with a {@link Rejection} unless it was done. */
-    public CompletionStage<Outcome.Done> submit(Operation operation) {
+    public CompletableFuture<Outcome.Done> submit(Operation operation) {
       CompletableFuture<Outcome.Done> done = new CompletableFuture<>();
       router.submit(request(operation), completing(done));
       return done;
     }
 
     /** Like {@link #submit}, for a write of a restore. */
-    public CompletionStage<Outcome.Done> restore(Operation write) {
+    public CompletableFuture<Outcome.Done> restore(Operation write) {
       CompletableFuture<Outcome.Done> done = new CompletableFuture<>();
       restore(write, completing(done));
       return done;

@@ -27,41 +27,28 @@ public final class Responses {
     return HttpResponse.create().withStatus(status);
   }
 
-  public static HttpResponse bytes(Bytes value) {
-    return HttpResponse.create()
-        .withEntity(
-            HttpEntities.create(
-                ContentTypes.APPLICATION_OCTET_STREAM, ByteString.fromArrayUnsafe(value.array())));
+  /** A 200 that shares the array of its body. */
+  public static HttpResponse of(ContentType type, byte[] body) {
+    return HttpResponse.create().withEntity(type, ByteString.fromArrayUnsafe(body));
   }
 
-  public static HttpResponse text(String text) {
-    return HttpResponse.create()
-        .withEntity(HttpEntities.create(ContentTypes.TEXT_PLAIN_UTF8, text));
+  public static HttpResponse bytes(Bytes value) {
+    return of(ContentTypes.APPLICATION_OCTET_STREAM, value.array());
   }
 
   public static HttpResponse json(int status, Record body) {
-    return json(status, json -> RecordJson.write(json, body));
+    return json(json -> RecordJson.write(json, body)).withStatus(status);
   }
 
-  private static HttpResponse json(int status, Json.Writing writing) {
-    byte[] body = Json.document(writing);
-    return HttpResponse.create()
-        .withStatus(status)
-        .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, body));
+  private static HttpResponse json(Json.Writing writing) {
+    return of(ContentTypes.APPLICATION_JSON, Json.document(writing));
   }
 
   /**
    * A 200 with a JSON object whose fields {@code fields} writes, and with the assurance headers.
    */
   public static HttpResponse object(Assurance assurance, Json.Writing fields) {
-    return json(
-            200,
-            json -> {
-              json.writeStartObject();
-              fields.to(json);
-              json.writeEndObject();
-            })
-        .addHeaders(assurance(assurance));
+    return json(Json.object(fields)).addHeaders(assurance(assurance));
   }
 
   /**

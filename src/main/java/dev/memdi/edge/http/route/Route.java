@@ -71,6 +71,11 @@ public record Route(
     return new Route(method, template, needs, all, answer);
   }
 
+  /** A copy of this route that needs another permission. */
+  public Route needing(Need other) {
+    return new Route(method, template, other, parameters, answer);
+  }
+
   /** A copy of this route for another method. */
   public Route by(HttpMethod other) {
     return new Route(other, template, needs, parameters, answer);

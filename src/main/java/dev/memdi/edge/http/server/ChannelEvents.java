@@ -16,7 +16,6 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +43,6 @@ final class ChannelEvents extends ChannelDuplexHandler {
   private final Runnable writable;
   private final Runnable inputClosed;
   private final Runnable closed;
-  private final BooleanSupplier working;
   private final ChannelFlow.Times times;
   private @Nullable Channel channel;
   private @Nullable ScheduledFuture<?> timer;
@@ -58,14 +56,12 @@ final class ChannelEvents extends ChannelDuplexHandler {
    *
    * @param inputClosed runs when the client has closed its side; it may still read
    * @param closed runs when both sides are closed
-   * @param working whether the client waits for the server, as for a long command
    */
   ChannelEvents(
       Consumer<ByteString> read,
       Runnable writable,
       Runnable inputClosed,
       Runnable closed,
-      BooleanSupplier working,
       ConnectionInput input,
       ChannelFlow.Times times) {
     this.input = input;
@@ -73,7 +69,6 @@ final class ChannelEvents extends ChannelDuplexHandler {
     this.writable = writable;
     this.inputClosed = inputClosed;
     this.closed = closed;
-    this.working = working;
     this.times = times;
   }
 
@@ -93,7 +88,7 @@ final class ChannelEvents extends ChannelDuplexHandler {
   }
 
   private void checkIdle() {
-    if (working.getAsBoolean()) {
+    if (input.isWorking()) {
       idleChecks = 0;
     } else if (++idleChecks > CHECKS) {
       close();

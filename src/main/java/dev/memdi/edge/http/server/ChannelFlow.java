@@ -11,7 +11,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.FlowShape;
@@ -41,7 +40,6 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
   private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
   private final Channel channel;
   private final Times times;
-  private final BooleanSupplier working;
   private final ConnectionInput input;
   private final Supplier<ByteString> finalBytes;
   private final Framing framing;
@@ -74,13 +72,11 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
 
   /**
    * @param channel does not read by itself yet
-   * @param working whether the client waits for the server, so that its silence is not idleness
    * @param finalBytes supplies the bytes to write after the stream has completed
    */
   ChannelFlow(
       Channel channel,
       Times times,
-      BooleanSupplier working,
       ConnectionInput input,
       Supplier<ByteString> finalBytes,
       Framing framing) {
@@ -88,7 +84,6 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
     this.input = input;
     this.channel = channel;
     this.times = times;
-    this.working = working;
     this.finalBytes = finalBytes;
   }
 
@@ -129,7 +124,6 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
             () -> turn.invoke(this::take),
             () -> turn.invoke(this::onInputClosed),
             () -> turn.invoke(this::onClosed),
-            working,
             input,
             times);
     private boolean ended;

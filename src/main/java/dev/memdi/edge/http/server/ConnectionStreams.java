@@ -122,8 +122,7 @@ public final class ConnectionStreams {
             pipelining);
     var input = new ConnectionInput(output.account(), channel, pipeline::isWorking);
     pipeline.paidBy(input, task -> afterOutput(channel, output, task));
-    var flow =
-        new ChannelFlow(channel, times, pipeline::isWorking, input, pipeline::finalBytes, framing);
+    var flow = new ChannelFlow(channel, times, input, pipeline::finalBytes, framing);
     pipeline.observe(flow.clientGone, channel::isOpen);
     channel
         .closeFuture()

@@ -34,7 +34,6 @@ final class EventStream {
         token,
         "change",
         json -> {
-          json.writeStartObject();
           json.writeNumberField("shard", shard);
           Json.writeRevision(json, revision);
           json.writeArrayFieldStart("changes");
@@ -49,7 +48,6 @@ final class EventStream {
             json.writeEndObject();
           }
           json.writeEndArray();
-          json.writeEndObject();
         });
   }
 
@@ -62,11 +60,9 @@ final class EventStream {
         token,
         "gap",
         json -> {
-          json.writeStartObject();
           json.writeNumberField("shard", shard);
           json.writeNumberField("from", from);
           json.writeNumberField("to", to);
-          json.writeEndObject();
         });
   }
 
@@ -78,9 +74,9 @@ final class EventStream {
     return frames.result();
   }
 
-  private void frame(String token, String event, Json.Writing data) {
+  private void frame(String token, String event, Json.Writing fields) {
     append("id: " + token + "\nevent: " + event + "\ndata: ");
-    Json.write(data, new Pieces());
+    Json.write(Json.object(fields), new Pieces());
     append("\n\n");
   }
 

@@ -33,7 +33,6 @@ class ChannelEventsTest {
                 () -> {},
                 () -> {},
                 () -> {},
-                () -> working,
                 new ConnectionInput(Accounts.connection(Accounts.ample()), channel, () -> working),
                 new ChannelFlow.Times(
                     Duration.ofSeconds(IDLE_SECONDS), Duration.ofSeconds(IDLE_SECONDS))));

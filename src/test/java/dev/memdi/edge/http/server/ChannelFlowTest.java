@@ -113,7 +113,6 @@ class ChannelFlowTest {
                                 new ChannelFlow(
                                     channel,
                                     times,
-                                    () -> false,
                                     new ConnectionInput(
                                         Accounts.connection(account), channel, () -> false),
                                     () -> ByteString.fromString(finalBytes),
