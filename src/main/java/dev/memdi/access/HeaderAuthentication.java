@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the node as one caller may use it
  */
 public final class HeaderAuthentication<T> {
+  private static final Pattern HEADER =
+      Pattern.compile("(Basic|Bearer) +([A-Za-z0-9._~+/-]+=*)", Pattern.CASE_INSENSITIVE);
+
   private final Access access;
   private final Origin origin;
   private final Optional<String> certifiedUser;
@@ -112,12 +115,7 @@ public final class HeaderAuthentication<T> {
   }
 
   private CompletionStage<T> authenticate(String header, List<User> before) {
-    Credentials credentials =
-        Credentials.parse(header)
-            .orElseThrow(
-                () -> edge.rejected().apply("the Authorization header has no valid format"));
-    CompletableFuture<Authentication> answer =
-        credentials.authenticate(access, origin).toCompletableFuture();
+    CompletableFuture<Authentication> answer = check(header).toCompletableFuture();
     return answer.isDone()
         ? answer.thenApply(result -> accepted(header, before, result))
         : answer.thenApplyAsync(result -> accepted(header, before, result), executor);
@@ -147,63 +145,47 @@ public final class HeaderAuthentication<T> {
   }
 
   /**
-   * The secret in an {@code Authorization} header: with a user's name (Basic, RFC 7617), or alone
-   * (Bearer, RFC 6750). It is not a record, so that no log can show the secret.
+   * Checks the secret in an {@code Authorization} header: with a user's name (Basic, RFC 7617), or
+   * alone (Bearer, RFC 6750).
    */
-  private static final class Credentials {
-    private static final Pattern HEADER =
-        Pattern.compile("(Basic|Bearer) +([A-Za-z0-9._~+/-]+=*)", Pattern.CASE_INSENSITIVE);
-
-    private final Optional<String> user;
-    private final Bytes secret;
-
-    private Credentials(Optional<String> user, Bytes secret) {
-      this.user = user;
-      this.secret = secret;
+  private CompletionStage<Authentication> check(String header) {
+    Matcher matcher = HEADER.matcher(header);
+    if (!matcher.matches()) {
+      throw malformed();
     }
+    String token = matcher.group(2);
+    return matcher.group(1).equalsIgnoreCase("Basic")
+        ? checkBasic(token)
+        : access.authenticate(origin, Bytes.utf8(token));
+  }
 
-    /** Parses the value of the header; empty if it has another format. */
-    static Optional<Credentials> parse(String header) {
-      Matcher matcher = HEADER.matcher(header);
-      if (!matcher.matches()) {
-        return Optional.empty();
-      }
-      String token = matcher.group(2);
-      return matcher.group(1).equalsIgnoreCase("Basic")
-          ? basic(token)
-          : Optional.of(new Credentials(Optional.empty(), Bytes.utf8(token)));
+  /**
+   * A password may have colons, so a name can be a URI only before a generated secret. Both are
+   * UTF-8, as the node asks for; some clients send Latin-1 all the same.
+   */
+  private CompletionStage<Authentication> checkBasic(String token) {
+    byte[] bytes;
+    try {
+      bytes = Base64.getDecoder().decode(token);
+    } catch (IllegalArgumentException _) {
+      throw malformed();
     }
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    boolean isUtf8 = Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes);
+    String pair = isUtf8 ? text : new String(bytes, StandardCharsets.ISO_8859_1);
+    int last = pair.lastIndexOf(':');
+    boolean isOfUri =
+        pair.startsWith("://", pair.indexOf(':'))
+            && Secrets.isGenerated(Bytes.utf8(pair.substring(last + 1)));
+    int colon = isOfUri ? last : pair.indexOf(':');
+    if (colon < 0) {
+      throw malformed();
+    }
+    return access.authenticate(
+        origin, pair.substring(0, colon), Bytes.utf8(pair.substring(colon + 1)));
+  }
 
-    /**
-     * A password may have colons, so a name can be a URI only before a generated secret. Both are
-     * UTF-8, as the node asks for; some clients send Latin-1 all the same.
-     */
-    private static Optional<Credentials> basic(String token) {
-      byte[] bytes;
-      try {
-        bytes = Base64.getDecoder().decode(token);
-      } catch (IllegalArgumentException e) {
-        return Optional.empty();
-      }
-      String text = new String(bytes, StandardCharsets.UTF_8);
-      boolean isUtf8 = Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes);
-      String pair = isUtf8 ? text : new String(bytes, StandardCharsets.ISO_8859_1);
-      int last = pair.lastIndexOf(':');
-      boolean isOfUri =
-          pair.startsWith("://", pair.indexOf(':'))
-              && Secrets.isGenerated(Bytes.utf8(pair.substring(last + 1)));
-      int colon = isOfUri ? last : pair.indexOf(':');
-      return colon < 0
-          ? Optional.empty()
-          : Optional.of(
-              new Credentials(
-                  Optional.of(pair.substring(0, colon)), Bytes.utf8(pair.substring(colon + 1))));
-    }
-
-    CompletionStage<Authentication> authenticate(Access access, Origin origin) {
-      return user.isPresent()
-          ? access.authenticate(origin, user.get(), secret)
-          : access.authenticate(origin, secret);
-    }
+  private RuntimeException malformed() {
+    return edge.rejected().apply("the Authorization header has no valid format");
   }
 }

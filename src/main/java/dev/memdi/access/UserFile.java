@@ -108,10 +108,7 @@ final class UserFile {
   }
 
   private Map<String, ConfigValue> section(Config file, String name) {
-    if (!file.root().containsKey(name)) {
-      return Map.of();
-    }
-    return section(file.root().get(name), name);
+    return file.root().containsKey(name) ? section(file.root().get(name), name) : Map.of();
   }
 
   /** The entries of a section, by name. */

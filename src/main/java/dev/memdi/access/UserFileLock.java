@@ -1,5 +1,6 @@
 package dev.memdi.access;
 
+import dev.memdi.config.DurableFile;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.FileChannel;
@@ -9,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.time.Duration;
 import java.util.Set;
@@ -45,16 +45,7 @@ public final class UserFileLock implements AutoCloseable {
   /** Only its owner can open it: others could keep the lock. */
   private static FileChannel open(Path file) throws IOException {
     Set<OpenOption> options = Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    return isPosix(file)
-        ? FileChannel.open(
-            file,
-            options,
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))
-        : FileChannel.open(file, options);
-  }
-
-  private static boolean isPosix(Path file) {
-    return file.getFileSystem().supportedFileAttributeViews().contains("posix");
+    return FileChannel.open(file, options, DurableFile.privateMode(file));
   }
 
   /**
@@ -62,7 +53,7 @@ public final class UserFileLock implements AutoCloseable {
    * counts.
    */
   private static void giveToOwner(Path users) throws IOException {
-    if (!isPosix(users)) {
+    if (!DurableFile.isPosix(users)) {
       return;
     }
     UserPrincipal owner = Files.getOwner(Files.exists(users) ? users : users.getParent());

@@ -2,6 +2,7 @@ package dev.memdi.access;
 
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** An action that a grant allows. */
 public enum Verb {
@@ -43,11 +44,6 @@ public enum Verb {
   }
 
   static Optional<Verb> named(String word) {
-    for (Verb verb : values()) {
-      if (verb.word().equals(word)) {
-        return Optional.of(verb);
-      }
-    }
-    return Optional.empty();
+    return Stream.of(values()).filter(verb -> verb.word().equals(word)).findFirst();
   }
 }

@@ -6,6 +6,7 @@ import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.jdk.Futures;
 import dev.memdi.routing.Router;
 import java.util.List;
 import java.util.Map;
@@ -115,8 +116,6 @@ public final class AdministratorClient implements NodeAdministration {
   }
 
   private <T> CompletionStage<T> tell(Function<Consumer<T>, Administrator.Command> command) {
-    CompletableFuture<T> answer = new CompletableFuture<>();
-    administrator.tell(command.apply(answer::complete));
-    return answer;
+    return Futures.of(whenDone -> administrator.tell(command.apply(whenDone)));
   }
 }

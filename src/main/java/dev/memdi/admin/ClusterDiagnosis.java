@@ -96,7 +96,7 @@ public final class ClusterDiagnosis {
   private final SortedSet<String> silent = new TreeSet<>();
   private final List<String> problems = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
-  private final KeyspaceAvailability availability;
+  private final KeyspaceAvailability availability = new KeyspaceAvailability();
 
   /**
    * @param replicas how many replicas each shard should have
@@ -114,7 +114,6 @@ public final class ClusterDiagnosis {
                         ? new Finding(finding.kind(), finding.text(), evidence.keyspaces())
                         : finding)
                 .toList());
-    this.availability = new KeyspaceAvailability(evidence.keyspaces(), evidence.leaderless());
     for (Status.Member node : cluster.nodes()) {
       boolean answers = node.reachable() && evidence.answers().test(node.id());
       if (!node.holdsData()) {
@@ -152,9 +151,9 @@ public final class ClusterDiagnosis {
     }
     findings.stream().filter(isUrgent.negate()).forEach(this::add);
     findings.forEach(finding -> availability.add(finding.kind().effect(), finding.keyspaces()));
-    addMissingNodes();
-    addMissingReplicas();
     List<String> away = silent.stream().filter(name -> !answering.contains(name)).toList();
+    addMissingNodes(answering.size() + away.size());
+    addMissingReplicas();
     boolean zoneAtRisk = findings.stream().anyMatch(it -> it.kind() == Finding.Kind.ZONE_LOSS);
     return new ClusterHealth(
         summary(), problems, warnings, availability.affected(), away, List.of(), zoneAtRisk);
@@ -268,9 +267,7 @@ public final class ClusterDiagnosis {
   }
 
   /** Reports too few nodes. For a single node that may start alone, that is only a warning. */
-  private void addMissingNodes() {
-    int there =
-        answering.size() + (int) silent.stream().filter(n -> !answering.contains(n)).count();
+  private void addMissingNodes(int there) {
     if (there >= replicas) {
       return;
     }
@@ -337,26 +334,15 @@ public final class ClusterDiagnosis {
   }
 
   /** Collects the keyspaces that the problems affect, and describes which ones still work. */
-  private static final class KeyspaceAvailability {
-    private final List<String> keyspaces;
-    private final List<String> leaderless;
+  private final class KeyspaceAvailability {
     private final SortedSet<String> requests = new TreeSet<>();
     private final SortedSet<String> writes = new TreeSet<>();
     private boolean unnamed; // requests fail in a keyspace that this node does not know
 
-    /**
-     * @param keyspaces the names of all keyspaces that clients can use
-     * @param leaderless the names of those without leaders
-     */
-    KeyspaceAvailability(List<String> keyspaces, List<String> leaderless) {
-      this.keyspaces = keyspaces;
-      this.leaderless = leaderless;
-    }
-
     void add(Finding.Effect effect, Collection<String> names) {
       for (String name : names) {
         if (name.equals(Keyspace.REFEREE)) { // it decides their conditional writes
-          writes.addAll(leaderless);
+          writes.addAll(evidence.leaderless());
         } else if (effect == Finding.Effect.REQUESTS_FAIL) {
           requests.add(name);
         } else if (effect == Finding.Effect.WRITES_FAIL) {
@@ -390,7 +376,8 @@ public final class ClusterDiagnosis {
       if (!onlyWrites.isEmpty()) {
         failing.add("writes can fail in " + named(onlyWrites));
       }
-      List<String> served = keyspaces.stream().filter(name -> !affected().contains(name)).toList();
+      List<String> served =
+          evidence.keyspaces().stream().filter(name -> !affected().contains(name)).toList();
       String text = String.join(", and ", failing);
       if (!served.isEmpty()) {
         text += "; %s %s still served".formatted(named(served), served.size() == 1 ? "is" : "are");
@@ -401,7 +388,7 @@ public final class ClusterDiagnosis {
     }
 
     private String named(Collection<String> names) {
-      return names.size() > 1 && names.containsAll(keyspaces)
+      return names.size() > 1 && names.containsAll(evidence.keyspaces())
           ? "all keyspaces"
           : ClusterDiagnosis.named("keyspace", names);
     }

@@ -2,6 +2,7 @@ package dev.memdi.admin;
 
 import dev.memdi.api.Finding;
 import dev.memdi.api.Findings;
+import dev.memdi.cluster.actor.Extensions;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -10,13 +11,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
 
 /** The problems of the servers for clients in one actor system. They start after its node. */
 public final class EdgeFindings implements Extension {
-  private static final ExtensionId<EdgeFindings> ID =
-      new ExtensionId<>() {
-        @Override
-        public EdgeFindings createExtension(ActorSystem<?> system) {
-          return new EdgeFindings();
-        }
-      };
+  private static final ExtensionId<EdgeFindings> ID = Extensions.id(_ -> new EdgeFindings());
 
   private final Findings findings = new Findings();
 

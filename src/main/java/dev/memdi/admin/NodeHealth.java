@@ -229,8 +229,7 @@ final class NodeHealth {
   }
 
   private static Status.Node unready(Status.Node node, String why) {
-    return new Status.Node(
-        node.id(), node.version(), node.uptime(), false, why, node.replicas(), node.memory());
+    return Readiness.judged(node, Optional.of(why));
   }
 
   /** Judges the cluster by a status query that has just ended. */

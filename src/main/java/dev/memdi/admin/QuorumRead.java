@@ -95,17 +95,11 @@ public record QuorumRead(Key key, boolean all, Duration timeout) {
         .node()
         .thenCompose(node -> {
           Optional<Status.Replica> here =
-              node.replicas().stream()
-                  .filter(replica -> replica.shard() == shard)
-                  .filter(replica -> replica.role() != Status.Role.UNBORN)
-                  .findFirst();
+              ClusterReport.replica(node, shard).filter(it -> it.role() != Status.Role.UNBORN);
           return here.isPresent()
-              ? CompletableFuture.completedStage(names(here.get().peers()))
-              : administration.cluster().thenApply(all -> names(all.exactShard(shard).replicas()));
-        });
-  }
-
-  private static List<String> names(List<Status.Peer> peers) {
-    return peers.stream().filter(Status.Peer::voter).map(peer -> peer.node().name()).toList();
+              ? CompletableFuture.completedStage(here.get().peers())
+              : administration.cluster().thenApply(all -> all.exactShard(shard).replicas());
+        })
+        .thenApply(ClusterReport::voters);
   }
 }

@@ -96,7 +96,7 @@ public final class Readiness {
     return judged(node, problem.map(text -> report.progress().orElse(text)));
   }
 
-  private static Status.Node judged(Status.Node node, Optional<String> problem) {
+  static Status.Node judged(Status.Node node, Optional<String> problem) {
     return new Status.Node(
         node.id(),
         node.version(),

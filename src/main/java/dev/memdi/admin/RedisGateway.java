@@ -2,6 +2,7 @@ package dev.memdi.admin;
 
 import dev.memdi.access.Caller;
 import dev.memdi.api.Bytes;
+import dev.memdi.cluster.actor.Extensions;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -11,13 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Lets HTTP and the Java API reach the Redis server of their node, which may start later. */
 public final class RedisGateway implements Extension {
-  private static final ExtensionId<RedisGateway> ID =
-      new ExtensionId<>() {
-        @Override
-        public RedisGateway createExtension(ActorSystem<?> system) {
-          return new RedisGateway();
-        }
-      };
+  private static final ExtensionId<RedisGateway> ID = Extensions.id(_ -> new RedisGateway());
 
   /** A connection without a socket. Thread-safe. */
   public interface Connection {

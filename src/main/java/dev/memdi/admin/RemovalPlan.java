@@ -133,9 +133,7 @@ final class RemovalPlan {
     }
     // by name, since a replica may have another identity than the node's process
     List<String> others =
-        leader.peers().stream()
-            .filter(Status.Peer::voter)
-            .map(peer -> peer.node().name())
+        ClusterReport.voters(leader.peers()).stream()
             .filter(name -> !name.equals(node.name()))
             .toList();
     if (unwanted.stream().map(NodeId::name).toList().containsAll(others)) {

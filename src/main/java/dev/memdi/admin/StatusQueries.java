@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -58,18 +58,14 @@ final class StatusQueries {
 
   /** Collects the states of all nodes that answer. */
   void states(ClusterView view, Consumer<List<Administrator.Report>> whenDone) {
-    ask(
-        view,
-        query -> new Administrator.Describe(query, administrator),
-        Administrator.Report.class,
-        whenDone);
+    ask(view, Administrator.Describe::new, Administrator.Report.class, whenDone);
   }
 
   /** Collects the lost writes of all nodes, and names the nodes that did not answer. */
   void losses(ClusterView view, Consumer<Status.Losses> whenDone) {
     ask(
         view,
-        query -> new Administrator.DescribeLosses(query, administrator),
+        Administrator.DescribeLosses::new,
         Administrator.LossReport.class,
         reports -> {
           List<NodeId> answered = reports.stream().map(Answer::from).toList();
@@ -87,7 +83,7 @@ final class StatusQueries {
   void usage(ClusterView view, Consumer<List<NodeUsage>> whenDone) {
     ask(
         view,
-        query -> new Administrator.DescribeUsage(query, administrator),
+        Administrator.DescribeUsage::new,
         Administrator.UsageReport.class,
         reports ->
             whenDone.accept(reports.stream().map(Administrator.UsageReport::usage).toList()));
@@ -101,7 +97,7 @@ final class StatusQueries {
   void stored(ClusterView view, String drop, Consumer<Map<String, StoredData>> whenDone) {
     ask(
         view,
-        query -> new Administrator.DescribeStored(query, administrator, drop),
+        (query, replyTo) -> new Administrator.DescribeStored(query, replyTo, drop),
         Administrator.StoredReport.class,
         reports -> {
           Map<String, StoredData> byName = new TreeMap<>();
@@ -111,12 +107,16 @@ final class StatusQueries {
   }
 
   private <A extends Answer> void ask(
-      ClusterView view, LongFunction<Query> question, Class<A> type, Consumer<List<A>> whenDone) {
+      ClusterView view,
+      BiFunction<Long, ActorRef<Command>, Query> question,
+      Class<A> type,
+      Consumer<List<A>> whenDone) {
     long query = ++last;
+    Query asked = question.apply(query, administrator);
     Set<NodeId> awaited = new TreeSet<>();
     for (ClusterView.Node node : view.nodes()) {
       if (!node.id().equals(parts.self().id())) {
-        parts.refs().administrator(node.address()).tell(question.apply(query));
+        parts.refs().administrator(node.address()).tell(asked);
         if (node.reachable()) {
           awaited.add(node.id());
         }
@@ -132,7 +132,7 @@ final class StatusQueries {
                     answers.stream().filter(type::isInstance).map(type::cast).toList())));
     Command timeout = new Administrator.QueryTimeout(query);
     timers.startSingleTimer(timeout, timeout, TIMEOUT);
-    answered(ownAnswer(question.apply(query)));
+    answered(ownAnswer(asked));
   }
 
   void answered(Answer answer) {

@@ -1,10 +1,10 @@
 package dev.memdi.admin;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * The leaderless keyspaces from {@code memdi.keyspaces} of which one node has data on disk.
@@ -45,11 +45,8 @@ public record StoredData(List<String> used, List<String> unused) {
     SortedMap<String, List<String>> nodes = new TreeMap<>();
     new TreeMap<>(byNode)
         .forEach((node, data) ->
-            data.unused.forEach(keyspace ->
-                nodes.merge(
-                    keyspace,
-                    List.of(node),
-                    (before, added) -> Stream.concat(before.stream(), added.stream()).toList())));
+            data.unused.forEach(
+                keyspace -> nodes.computeIfAbsent(keyspace, _ -> new ArrayList<>()).add(node)));
     return nodes;
   }
 }

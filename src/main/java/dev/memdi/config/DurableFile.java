@@ -84,7 +84,7 @@ public final class DurableFile {
         : new FileAttribute<?>[0];
   }
 
-  private static boolean isPosix(Path path) {
+  public static boolean isPosix(Path path) {
     return path.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
 

@@ -1,13 +1,11 @@
 package dev.memdi.metrics;
 
-import dev.memdi.admin.LeaderlessReport;
 import dev.memdi.api.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The state that this node's leaderless keyspaces report. Thread-safe. */
 final class LeaderlessBoard {
@@ -16,21 +14,8 @@ final class LeaderlessBoard {
 
   private final List<String> catchingUp = new ArrayList<>(); // once for each partition
   private final Deque<Status.Loss> writes = new ArrayDeque<>();
-  private final List<LeaderlessReport> keyspaces = new CopyOnWriteArrayList<>();
   private int bytes;
   private long lost;
-
-  void add(LeaderlessReport keyspace) {
-    keyspaces.add(keyspace);
-  }
-
-  void remove(LeaderlessReport keyspace) {
-    keyspaces.remove(keyspace);
-  }
-
-  List<LeaderlessReport> keyspaces() {
-    return List.copyOf(keyspaces);
-  }
 
   synchronized void catchesUp(String keyspace, boolean catchesUp) {
     if (catchesUp) {

@@ -488,32 +488,20 @@ final class ReplicaBoard implements StoreListener {
     if (faults.failure().isPresent()) {
       return Optional.empty();
     }
-    Seen last = seen;
+    Optional<Seen> last = Optional.ofNullable(seen);
+    Optional<RaftCore> core = last.map(Seen::core);
     return Optional.of(
-        last == null
-            ? new Status.Replica(
-                shard,
-                Status.Role.UNBORN,
-                faults.recall(isForgetful()),
-                0,
-                Optional.empty(),
-                Optional.empty(),
-                0,
-                appliedIndex,
-                0,
-                keys,
-                List.of())
-            : new Status.Replica(
-                shard,
-                last.role(),
-                faults.recall(isForgetful()),
-                last.core.term(),
-                last.core.vote(),
-                last.core.leader(),
-                last.core.commit(),
-                appliedIndex,
-                last.lastIndex,
-                keys,
-                last.peers()));
+        new Status.Replica(
+            shard,
+            last.map(Seen::role).orElse(Status.Role.UNBORN),
+            faults.recall(isForgetful()),
+            core.map(RaftCore::term).orElse(0L),
+            core.flatMap(RaftCore::vote),
+            core.flatMap(RaftCore::leader),
+            core.map(RaftCore::commit).orElse(0L),
+            appliedIndex,
+            last.map(Seen::lastIndex).orElse(0L),
+            keys,
+            last.map(Seen::peers).orElse(List.of())));
   }
 }

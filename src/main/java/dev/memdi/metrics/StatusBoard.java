@@ -50,6 +50,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
@@ -72,6 +73,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
 
   private final ShardStates states = new ShardStates();
   private final UnreadyIndexes unreadyIndexes = new UnreadyIndexes();
+  private final List<LeaderlessReport> leaderlessKeyspaces = new CopyOnWriteArrayList<>();
   private final LeaderlessBoard leaderless = new LeaderlessBoard();
   private final Findings findings = new Findings();
   private final MeterRegistry registry;
@@ -159,7 +161,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
     });
     found.addStart(steps());
     found.addCatalog(catalog.replica());
-    leaderless.keyspaces().forEach(found::add);
+    leaderlessKeyspaces.forEach(found::add);
     return found.all();
   }
 
@@ -182,7 +184,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   public void measured(long engineMemory, long free, long reserve) {
     Map<String, EngineUsage.Stored> stored = new TreeMap<>();
     shards.forEach((number, shard) -> addStores(stored, shard.keyspace().name(), number));
-    for (LeaderlessReport keyspace : leaderless.keyspaces()) {
+    for (LeaderlessReport keyspace : leaderlessKeyspaces) {
       keyspace.partitions().forEach(number -> addStores(stored, keyspace.keyspace(), number));
     }
     long disk = stored.values().stream().mapToLong(EngineUsage.Stored::disk).sum();
@@ -220,18 +222,18 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
 
   @Override
   public void started(LeaderlessReport keyspace) {
-    leaderless.add(keyspace);
+    leaderlessKeyspaces.add(keyspace);
   }
 
   @Override
   public void dropped(LeaderlessReport keyspace) {
-    leaderless.remove(keyspace);
+    leaderlessKeyspaces.remove(keyspace);
     keyspace.partitions().forEach(memory::forget);
   }
 
   @Override
   public List<LeaderlessReport> leaderless() {
-    return leaderless.keyspaces();
+    return List.copyOf(leaderlessKeyspaces);
   }
 
   /** The writes that the cluster refuses at the moment. */

@@ -3,7 +3,7 @@ package dev.memdi.statistics;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
-import java.util.zip.CRC32C;
+import dev.memdi.api.jdk.Digests;
 
 /**
  * A key in a {@link LoadSample}. Of a long name it has only the start.
@@ -17,14 +17,10 @@ public record SampledKey(String keyspace, int database, Bytes start, int omitted
   static SampledKey of(String keyspace, Key key) {
     byte[] name = Database.name(key).array();
     int kept = Math.min(name.length, MAX_BYTES);
-    CRC32C rest = new CRC32C();
-    rest.update(name, kept, name.length - kept);
+    int omitted = name.length - kept;
+    int checksum = Digests.crc32c(name, kept, omitted);
     return new SampledKey(
-        keyspace,
-        Database.of(key),
-        Bytes.copyOf(name, 0, kept),
-        name.length - kept,
-        (int) rest.getValue());
+        keyspace, Database.of(key), Bytes.copyOf(name, 0, kept), omitted, checksum);
   }
 
   /** The name for people. */

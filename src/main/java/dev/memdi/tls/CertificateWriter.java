@@ -1,12 +1,12 @@
 package dev.memdi.tls;
 
+import dev.memdi.api.jdk.Digests;
 import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
-import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
@@ -140,13 +140,12 @@ final class CertificateWriter {
   }
 
   /** RFC 7093, method 1. */
-  private static byte[] keyId(PublicKey key) throws GeneralSecurityException {
-    byte[] hash = MessageDigest.getInstance("SHA-256").digest(key.getEncoded());
-    return Arrays.copyOf(hash, KEY_ID_BYTES);
+  private static byte[] keyId(PublicKey key) {
+    return Arrays.copyOf(Digests.sha256().digest(key.getEncoded()), KEY_ID_BYTES);
   }
 
   /** The key ID in the CA's certificate, which another tool may have computed differently. */
-  private static byte[] keyIdOf(Issued ca) throws GeneralSecurityException {
+  private static byte[] keyIdOf(Issued ca) {
     byte[] extension = ca.certificate().getExtensionValue(SUBJECT_KEY);
     return extension == null
         ? keyId(ca.certificate().getPublicKey())

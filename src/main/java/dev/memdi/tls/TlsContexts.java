@@ -19,7 +19,6 @@ import java.util.UUID;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
 
 /**
@@ -89,7 +88,7 @@ record TlsContexts(
               .protocols(NEWEST, OLDER)
               .sessionTimeout(SESSION_SECONDS)
               .build());
-    } catch (SSLException e) {
+    } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("this JVM can't use the certificates", e);
     }
   }
@@ -103,17 +102,12 @@ record TlsContexts(
     return isCommon && BoringSsl.UNAVAILABLE.isEmpty() ? SslProvider.OPENSSL : SslProvider.JDK;
   }
 
-  private static SSLContext remoting(CertificateSet certificates, NodeTrust nodes) {
-    try {
-      SSLContext context = SSLContext.getInstance(NEWEST);
-      context.init(
-          keys(certificates.chain(), certificates.key()),
-          new TrustManager[] {nodes},
-          new SecureRandom());
-      return context;
-    } catch (GeneralSecurityException | IOException e) {
-      throw new IllegalStateException("this JVM can't use the certificates", e);
-    }
+  private static SSLContext remoting(CertificateSet certificates, NodeTrust nodes)
+      throws GeneralSecurityException, IOException {
+    SSLContext context = SSLContext.getInstance(NEWEST);
+    KeyManager[] own = keys(certificates.chain(), certificates.key());
+    context.init(own, new TrustManager[] {nodes}, new SecureRandom());
+    return context;
   }
 
   static KeyManager[] keys(List<X509Certificate> chain, PrivateKey key)
