@@ -6,7 +6,7 @@ import dev.memdi.recovery.archive.BaseId;
 import dev.memdi.recovery.archive.BaseWriter;
 import dev.memdi.recovery.archive.KeyspaceArchive;
 import dev.memdi.recovery.archive.KeyspaceArchiver;
-import dev.memdi.recovery.archive.SegmentUpload;
+import dev.memdi.recovery.archive.ObjectNames;
 import dev.memdi.recovery.archive.feed.FeedCodec;
 import dev.memdi.recovery.archive.feed.LogCursor;
 import dev.memdi.recovery.archive.feed.LogFeed;
@@ -212,7 +212,8 @@ final class SimArchiver {
   private void upload() {
     try {
       if (!archiver.uploads().isEmpty()) {
-        SegmentUpload.store(store, KEYSPACE, archiver.nextToStore(), archiver.uploads().getFirst());
+        store.createOnce(
+            ObjectNames.segment(KEYSPACE, archiver.nextToStore()), archiver.uploads().getFirst());
         archiver.uploads().removeFirst();
         archiver.segmentStored();
       }

@@ -10,7 +10,7 @@ import dev.memdi.recovery.archive.BaseId;
 import dev.memdi.recovery.archive.BaseWriter;
 import dev.memdi.recovery.archive.KeyspaceArchive;
 import dev.memdi.recovery.archive.KeyspaceArchiver;
-import dev.memdi.recovery.archive.SegmentUpload;
+import dev.memdi.recovery.archive.ObjectNames;
 import dev.memdi.recovery.archive.Spool;
 import dev.memdi.recovery.archive.feed.FeedCodec;
 import dev.memdi.recovery.archive.feed.LogCursor;
@@ -309,7 +309,7 @@ final class KeyspaceWorker {
         segment = spool.first();
       }
       try {
-        SegmentUpload.store(context.store, keyspace, number, segment);
+        context.store.createOnce(ObjectNames.segment(keyspace, number), segment);
       } catch (ArchiveStore.ExistsException e) {
         throw new ArchiverContext.FatalException(
             e.getMessage() + ": another archiver writes to this target. Run only one");

@@ -70,19 +70,14 @@ public final class ArchiveCheck {
   }
 
   private void replay(StoredBase base, long last) throws IOException {
-    var _ =
-        PointReplay.run(
-            archive,
-            base,
-            last,
-            workspace,
-            (shard, point, state) -> {
-              if (point.segment() == base.id().segment() || point.segment() == last) {
-                compare(
-                    new Place(point.segment(), shard),
-                    checksum(state, point.state().shardTimes().get(shard)));
-              }
-            });
+    PointReplay.Visitor atEnds =
+        (shard, point, state) -> {
+          if (point.segment() == base.id().segment() || point.segment() == last) {
+            long shardTime = point.state().shardTimes().get(shard);
+            compare(new Place(point.segment(), shard), checksum(state, shardTime));
+          }
+        };
+    var _ = PointReplay.run(archive, base, last, workspace, _ -> true, atEnds);
   }
 
   private void compare(Place place, long checksum) {

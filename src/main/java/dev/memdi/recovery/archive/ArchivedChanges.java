@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
+import dev.memdi.store.transaction.ParticipantState;
 import dev.memdi.store.transaction.ShardEffects;
 import dev.memdi.store.transaction.ShardLock;
 import java.io.IOException;
@@ -109,15 +110,10 @@ public final class ArchivedChanges {
           entries.state.apply(
               entries.next(),
               change -> {
-                long released =
-                    entries.state.transactions().released().map(it -> it.index()).orElse(0L);
+                ParticipantState now = entries.state.transactions();
+                long released = now.released().map(it -> it.index()).orElse(0L);
                 boolean isOfCommit =
-                    entries
-                        .state
-                        .transactions()
-                        .decision()
-                        .filter(it -> it.index() == change.revision())
-                        .isPresent();
+                    now.decision().filter(it -> it.index() == change.revision()).isPresent();
                 if (change.revision() != released
                     && !(mayFlush && change.isRemoval() && !isOfCommit)) {
                   note(change.key(), change.causes(), change.wasAbsent(), micros, losses);

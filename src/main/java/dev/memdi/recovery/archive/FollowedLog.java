@@ -66,10 +66,8 @@ final class FollowedLog {
 
   /** A point writes entries itself, and these must not call for the next point. */
   private static boolean mayChangeKeys(Entry entry, ArchiveRules rules) {
-    if (entry.payload() instanceof Payload.Commands commands) {
-      return commands.bursts().stream().anyMatch(burst -> mayChangeKeys(burst, rules));
-    }
-    return false;
+    return entry.payload() instanceof Payload.Commands commands
+        && commands.bursts().stream().anyMatch(burst -> mayChangeKeys(burst, rules));
   }
 
   private static boolean mayChangeKeys(Burst burst, ArchiveRules rules) {

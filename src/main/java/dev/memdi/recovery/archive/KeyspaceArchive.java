@@ -213,11 +213,6 @@ public final class KeyspaceArchive {
     }
   }
 
-  ArchiveObject open(long segment) throws IOException {
-    return ArchiveObject.open(
-        store, ObjectNames.segment(keyspace, segment), ArchiveObject.Kind.SEGMENT);
-  }
-
   /** Prepares to open the segments of an inclusive range in order. */
   ReadAhead readAhead(long first, long last, long maxBytes) {
     var objects =
@@ -237,7 +232,8 @@ public final class KeyspaceArchive {
   /** Returns the head of a segment, unless that is missing or damaged. */
   public Optional<SegmentHead> head(long number) throws IOException {
     if (isPresent(number) && !heads.containsKey(number)) {
-      try (ArchiveObject segment = open(number)) {
+      String name = ObjectNames.segment(keyspace, number);
+      try (ArchiveObject segment = ArchiveObject.open(store, name, ArchiveObject.Kind.SEGMENT)) {
         heads.put(number, head(number, segment));
         if (heads.size() > MAX_HEADS) {
           heads.pollFirstEntry();

@@ -47,7 +47,13 @@ public final class PointReplay implements Closeable {
    *
    * @param heapBytes the size of the heap. A shard that outgrows it moves to the scratch directory
    */
-  public record Workspace(Path scratch, long heapBytes, Consumer<String> progress) {}
+  public record Workspace(Path scratch, long heapBytes, Consumer<String> progress) {
+    /** Has the whole heap of this process. Each line of progress begins with the keyspace. */
+    public static Workspace of(Path scratch, String keyspace, Consumer<String> progress) {
+      long heap = Runtime.getRuntime().maxMemory();
+      return new Workspace(scratch, heap, doing -> progress.accept(keyspace + ": " + doing));
+    }
+  }
 
   private final KeyspaceArchive archive;
   private final Workspace workspace;
@@ -88,17 +94,8 @@ public final class PointReplay implements Closeable {
             visitor.reached(shard, point, state);
           }
         };
-    return run(archive, archive.baseFor(found.span(), segment), segment, workspace, atEnd);
-  }
-
-  static SegmentHead.Point run(
-      KeyspaceArchive archive,
-      StoredBase base,
-      long lastSegment,
-      Workspace workspace,
-      Visitor visitor)
-      throws IOException {
-    return run(archive, base, lastSegment, workspace, _ -> true, visitor);
+    StoredBase base = archive.baseFor(found.span(), segment);
+    return run(archive, base, segment, workspace, _ -> true, atEnd);
   }
 
   static SegmentHead.Point run(

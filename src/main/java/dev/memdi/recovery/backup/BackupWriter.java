@@ -37,12 +37,12 @@ public final class BackupWriter implements Closeable {
   private long shardKeys;
   private int version; // the oldest format that has all that was written
 
-  private BackupWriter(
-      Path file, Path partial, FileChannel channel, int version, Optional<ScratchCipher> cipher) {
+  private BackupWriter(Path file, Path partial, int version, Optional<ScratchCipher> cipher)
+      throws IOException {
     this.cipher = cipher;
     this.file = file;
     this.partial = partial;
-    this.channel = channel;
+    this.channel = FileChannel.open(partial, StandardOpenOption.WRITE);
     this.version = version;
   }
 
@@ -78,13 +78,7 @@ public final class BackupWriter implements Closeable {
     Zstandard.loadBeside(whole);
     Path partial = Files.createTempFile(directory, "." + whole.getFileName() + ".", ".partial");
     partial.toFile().deleteOnExit(); // if the process is stopped before the backup is complete
-    BackupWriter writer =
-        new BackupWriter(
-            whole,
-            partial,
-            FileChannel.open(partial, StandardOpenOption.WRITE),
-            PartCodec.versionOf(header),
-            cipher);
+    BackupWriter writer = new BackupWriter(whole, partial, PartCodec.versionOf(header), cipher);
     writer.put(ByteBuffer.wrap(PartCodec.MAGIC));
     writer.put(version(writer.version));
     writer.write(header);

@@ -18,18 +18,14 @@ import java.util.stream.Stream;
  * predecessor is taken. It has every key as of the switch.
  */
 final class GenerationChoice {
-  interface LogReader {
-    GenerationLogs read(ShardGeneration generation) throws IOException;
-  }
-
   private final SalvageRules rules;
   private final List<ShardGeneration> noted;
   private final List<GenerationLogs> served = new ArrayList<>(); // the oldest first
   private final int certain; // of these, the number that a node has noted as retired or serving
   private final int chosen;
 
-  GenerationChoice(StoredKeyspace keyspace, SalvageRules rules, LogReader logs) throws IOException {
-    this.rules = rules;
+  GenerationChoice(Salvage.Context context, StoredKeyspace keyspace) throws IOException {
+    this.rules = context.rules();
 
     this.noted =
         keyspace.notes().stream()
@@ -44,13 +40,13 @@ final class GenerationChoice {
                     .thenComparingInt(note -> -note.retired().size()))
             .orElse(KeyspaceShards.initial(keyspace.keyspace()));
     for (ShardGeneration retired : newest.retired()) {
-      served.add(logs.read(retired));
+      served.add(new GenerationLogs(context, keyspace.in(retired)));
     }
-    served.add(logs.read(newest.serving()));
+    served.add(new GenerationLogs(context, keyspace.in(newest.serving())));
     this.certain = served.size();
     for (ShardGeneration generation : noted) {
       if (generation.isAfter(newest.serving())) {
-        GenerationLogs later = logs.read(generation);
+        GenerationLogs later = new GenerationLogs(context, keyspace.in(generation));
         if (rules.hasServed(later.wasOpened() || served.getLast().names(generation))) {
           served.add(later);
         }

@@ -21,25 +21,18 @@ final class GenerationLogs {
   final StoredKeyspace keyspace;
   final ShardGeneration generation;
   final List<ShardLogs> shards = new ArrayList<>();
-  private final ShardReplay.Spill spill;
-  private final SalvageOutput out;
+  private final Salvage.Context context;
   private @Nullable List<Replayed> replayed;
 
-  GenerationLogs(
-      List<Survivors.Node> nodes,
-      StoredKeyspace keyspace,
-      SalvageRules rules,
-      ShardReplay.Spill spill,
-      SalvageOutput out)
-      throws IOException {
+  GenerationLogs(Salvage.Context context, StoredKeyspace keyspace) throws IOException {
     this.keyspace = keyspace;
     this.generation = ShardGeneration.of(keyspace.keyspace());
-    this.spill = spill;
-    this.out = out;
+    this.context = context;
+    List<Survivors.Node> nodes = context.survivors().nodes();
     for (int i = 0; keyspace.keyspace().isOnDisk() && i < generation.shards(); i++) {
-      out.progress(
-          "%s: checking logs, %d of %d".formatted(keyspace.name(), i + 1, generation.shards()));
-      shards.add(new ShardLogs(nodes, keyspace.keyspace(), generation.first() + i, rules));
+      context.checking(keyspace, i);
+      shards.add(
+          new ShardLogs(nodes, keyspace.keyspace(), generation.first() + i, context.rules()));
     }
   }
 
@@ -88,11 +81,11 @@ final class GenerationLogs {
     while (logs.best().isPresent()) {
       ShardLogs.Replica replica = logs.best().orElseThrow();
       try (Survivors.Copies copies = replica.node().stores().of(keyspace);
-          ShardReplay replay = copies.replay(logs.shard, spill)) {
-        var _ = replica.replayInto(replay, () -> out.progress(work));
+          ShardReplay replay = copies.replay(logs.shard, context.spill())) {
+        var _ = replica.replayInto(replay, () -> context.out().progress(work));
         return new Replayed(replay.lifecycle(), replay.unconfirmedPops());
       } catch (RuntimeException e) {
-        logs.dropBest(ReplicaDamage.describe(e));
+        logs.dropBest(ReplicaAttempts.damageIn(e));
       }
     }
     return new Replayed(ShardLifecycle.INITIAL, List.of());

@@ -102,7 +102,7 @@ final class PartitionSalvage implements ReplicaAttempts.Candidates<PartitionSalv
           merged.merge(load(other, its), progress(other));
         } catch (RuntimeException e) {
           unmerged.add(other);
-          reasons.add(other.node.place() + ": " + ReplicaDamage.describe(e));
+          reasons.add(other.node.place() + ": " + ReplicaAttempts.damageIn(e));
         }
       }
       export(merged, to, nowMillis);

@@ -2,6 +2,8 @@ package dev.memdi.recovery.salvage;
 
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.CopyStream;
+import dev.memdi.durable.DurableLog;
+import dev.memdi.engine.EngineException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -76,8 +78,22 @@ final class ReplicaAttempts {
       export.from(replica);
       return Optional.empty();
     } catch (RuntimeException e) {
-      return Optional.of(ReplicaDamage.describe(e));
+      return Optional.of(damageIn(e));
     }
+  }
+
+  /**
+   * Describes the damage of one replica. Throws a failure of the salvage, such as a full disk,
+   * since no other replica would do better.
+   */
+  static String damageIn(RuntimeException failure) {
+    Optional<EngineException> ofEngine = EngineException.in(failure);
+    if (ofEngine.isPresent() && !ofEngine.get().isDamage()) {
+      throw ofEngine.get();
+    }
+    return failure instanceof EngineException
+        ? "its store is damaged: " + failure.getMessage()
+        : DurableLog.reason(failure);
   }
 
   void begin(long revision) throws IOException {

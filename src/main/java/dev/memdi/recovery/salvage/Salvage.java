@@ -19,10 +19,17 @@ import java.util.Optional;
 public final class Salvage {
   private static final int MAX_NAMED = 10;
 
-  private final Survivors survivors;
-  private final SalvageRules rules;
-  private final SalvageOutput out;
-  private final ShardReplay.Spill spill;
+  /** What all parts of a salvage use. */
+  record Context(
+      Survivors survivors, SalvageRules rules, ShardReplay.Spill spill, SalvageOutput out) {
+    /** Reports the progress of the first pass over the logs. */
+    void checking(StoredKeyspace stored, int shard) {
+      int shards = stored.keyspace().shards();
+      out.progress("%s: checking logs, %d of %d".formatted(stored.name(), shard + 1, shards));
+    }
+  }
+
+  private final Context context;
   private final List<StoredKeyspace> keyspaces = new ArrayList<>();
   private final Map<String, GenerationChoice> choices = new HashMap<>();
   private final Map<String, List<PartitionSalvage>> partitions = new HashMap<>();
@@ -37,10 +44,7 @@ public final class Salvage {
   public Salvage(
       Survivors survivors, SalvageRules rules, ShardReplay.Spill spill, SalvageOutput out)
       throws IOException {
-    this.survivors = survivors;
-    this.rules = rules;
-    this.spill = spill;
-    this.out = out;
+    this.context = new Context(survivors, rules, spill, out);
     for (StoredKeyspace stored : survivors.keyspaces()) {
       if (stored.leaderless().isPresent()) {
         addLeaderless(stored);
@@ -51,12 +55,7 @@ public final class Salvage {
   }
 
   private void addWithLeaders(StoredKeyspace stored) throws IOException {
-    GenerationChoice choice =
-        new GenerationChoice(
-            stored,
-            rules,
-            generation ->
-                new GenerationLogs(survivors.nodes(), stored.in(generation), rules, spill, out));
+    GenerationChoice choice = new GenerationChoice(context, stored);
     for (ShardLogs logs : choice.logs().shards) {
       shardTime = Math.max(shardTime, logs.best().map(ShardLogs.Replica::stamp).orElse(0L));
     }
@@ -68,9 +67,8 @@ public final class Salvage {
     Keyspace keyspace = stored.keyspace();
     List<PartitionSalvage> all = new ArrayList<>();
     for (int i = 0; keyspace.isOnDisk() && i < keyspace.shards(); i++) {
-      out.progress(
-          "%s: checking logs, %d of %d".formatted(stored.name(), i + 1, keyspace.shards()));
-      all.add(new PartitionSalvage(survivors, stored, i, out));
+      context.checking(stored, i);
+      all.add(new PartitionSalvage(context.survivors, stored, i, context.out));
     }
     partitions.put(stored.name(), all);
     keyspaces.add(stored);
@@ -100,13 +98,13 @@ public final class Salvage {
    * @throws dev.memdi.engine.EngineException if a store in the scratch directory fails
    */
   public SalvageReport run(long nowMillis) throws IOException {
-    report.warnings.addAll(survivors.warnings());
+    report.warnings.addAll(context.survivors.warnings());
     int number = 0;
     for (StoredKeyspace keyspace : keyspaces) {
       if (!keyspace.keyspace().isOnDisk()) {
         for (int i = 0; i < keyspace.keyspace().shards(); i++) {
-          out.beginShard(number++, 0);
-          var _ = out.endShard();
+          context.out.beginShard(number++, 0);
+          var _ = context.out.endShard();
         }
         report.warnings.add(
             "keyspace %s was only in memory, so it is empty".formatted(keyspace.name()));
@@ -121,8 +119,7 @@ public final class Salvage {
                 .formatted(keyspace.name()));
       } else {
         ShardSalvage ofKeyspace =
-            new ShardSalvage(
-                choiceOf(keyspace).orElseThrow(), rules, spill, shardTime, out, report);
+            new ShardSalvage(context, choiceOf(keyspace).orElseThrow(), shardTime, report);
         for (ShardLogs logs : shardsOf(keyspace)) {
           ofKeyspace.salvage(logs, number++);
         }

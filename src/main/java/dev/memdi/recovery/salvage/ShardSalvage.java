@@ -19,10 +19,8 @@ import java.util.Optional;
 final class ShardSalvage {
   private final GenerationChoice choice;
   private final StoredKeyspace keyspace;
-  private final SalvageRules rules;
-  private final ShardReplay.Spill spill;
+  private final Salvage.Context context;
   private final long shardTime;
-  private final SalvageOutput out;
   private final SalvageReport report;
 
   private Optional<KnownCommits> commits = Optional.empty(); // until the first shard is replayed
@@ -30,18 +28,11 @@ final class ShardSalvage {
   private SalvageReport ofAttempt = new SalvageReport(); // counts only if its keys stay
 
   ShardSalvage(
-      GenerationChoice choice,
-      SalvageRules rules,
-      ShardReplay.Spill spill,
-      long shardTime,
-      SalvageOutput out,
-      SalvageReport report) {
+      Salvage.Context context, GenerationChoice choice, long shardTime, SalvageReport report) {
     this.choice = choice;
     this.keyspace = choice.logs().keyspace;
-    this.rules = rules;
-    this.spill = spill;
+    this.context = context;
     this.shardTime = shardTime;
-    this.out = out;
     this.report = report;
   }
 
@@ -51,7 +42,7 @@ final class ShardSalvage {
 
   /** Passes on the keys of the best log. If its store is damaged, the next one follows. */
   void salvage(ShardLogs logs, int number) throws IOException {
-    ReplicaAttempts attempts = new ReplicaAttempts(out, number);
+    ReplicaAttempts attempts = new ReplicaAttempts(context.out(), number);
     Optional<ShardLogs.Replica> used =
         attempts.run(logs, replica -> attempt(replica, logs.shard, attempts));
     String source =
@@ -63,7 +54,8 @@ final class ShardSalvage {
                             ? "its log " + replica.ending()
                             : "the keys after its damage are missing"))
             .orElse("");
-    report.found.add(name(keyspace, logs.shard) + ": " + counted(out.endShard(), "key") + source);
+    report.found.add(
+        name(keyspace, logs.shard) + ": " + counted(context.out().endShard(), "key") + source);
     if (used.isPresent()) {
       report.losses.addAll(ofAttempt.losses);
       report.warnings.addAll(ofAttempt.warnings);
@@ -74,7 +66,7 @@ final class ShardSalvage {
       throws IOException {
     ofAttempt = new SalvageReport();
     try (Survivors.Copies copies = replica.node().stores().of(keyspace);
-        ShardReplay replay = copies.replay(shard, spill)) {
+        ShardReplay replay = copies.replay(shard, context.spill())) {
       export(replica, replay, shard, to);
     }
   }
@@ -83,7 +75,7 @@ final class ShardSalvage {
       throws IOException {
     String name = name(keyspace, shard);
     String work = "%s: replaying the log in %s".formatted(name, replica.node().place());
-    Runnable progress = () -> out.progress(work);
+    Runnable progress = () -> context.out().progress(work);
     int own = shard - keyspace.keyspace().first();
     if (own == 0) {
       commits = Optional.empty();
@@ -104,7 +96,7 @@ final class ShardSalvage {
       popsOfFirst = replay.unconfirmedPops();
     }
     List<String> torn = new ArrayList<>();
-    if (rules.completesDecisions()) {
+    if (context.rules().completesDecisions()) {
       known.release(own, replay, progress);
       if (own > 0 && commits.isPresent()) {
         known.lackedBy(own, replay.transactions()).ifPresent(torn::add);
@@ -124,7 +116,7 @@ final class ShardSalvage {
 
   private void judge(ShardLifecycle lifecycle, String name, int own) {
     if (lifecycle.isLoading()
-        && rules.requiresAllLoads()
+        && context.rules().requiresAllLoads()
         && !choice.logs().shards.get(own).hasMajority()) {
       ofAttempt.losses.add(name + " may lack any of its keys: its log ends during a resharding");
     }

@@ -116,20 +116,16 @@ public final class Comparison {
     for (int shard = 0; shard < equal.size(); shard++) {
       BitSet same = equal.get(shard);
       int[] rank = {0};
-      source
-          .shards
-          .get(shard)
-          .rows()
-          .keys()
-          .scan(
-              Bytes.EMPTY.array(),
-              null,
-              stored -> {
-                if (!same.get(rank[0]++)) {
-                  visitor.accept(new Key(stored.key()));
-                }
-                return true;
-              });
+      OrderedCells keys = source.shards.get(shard).rows().keys();
+      keys.scan(
+          Bytes.EMPTY.array(),
+          null,
+          stored -> {
+            if (!same.get(rank[0]++)) {
+              visitor.accept(new Key(stored.key()));
+            }
+            return true;
+          });
     }
   }
 }

@@ -145,21 +145,19 @@ public final class StandbyWrites {
   private void writeWhole(Key key, KeyspaceView.Shard shard, StoredValue stored) {
     delete(key);
     Pieces pieces = new Pieces(key, stored.type(), true);
-    shard
-        .rows()
-        .elements()
-        .scan(
-            Elements.prefix(stored.number()),
-            shard.endOfRows(stored),
-            row -> {
-              if (stored.hasFieldDeadlines() && Elements.partOf(row) == FieldDeadlines.BY_FIELD) {
-                pieces.send();
-                expireField(key, shard, row);
-              } else {
-                pieces.add(Elements.partOf(row), Elements.nameOf(row), row.value());
-              }
-              return true;
-            });
+    OrderedCells rows = shard.rows().elements();
+    rows.scan(
+        Elements.prefix(stored.number()),
+        shard.endOfRows(stored),
+        row -> {
+          if (stored.hasFieldDeadlines() && Elements.partOf(row) == FieldDeadlines.BY_FIELD) {
+            pieces.send();
+            expireField(key, shard, row);
+          } else {
+            pieces.add(Elements.partOf(row), Elements.nameOf(row), row.value());
+          }
+          return true;
+        });
     pieces.send();
     expire(key, shard, stored, StoredValue.NO_DEADLINE);
   }

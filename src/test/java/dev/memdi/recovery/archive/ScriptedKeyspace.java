@@ -154,7 +154,8 @@ public final class ScriptedKeyspace {
 
   public void upload() throws IOException {
     while (!archiver.uploads().isEmpty()) {
-      SegmentUpload.store(store, name, archiver.nextToStore(), archiver.uploads().removeFirst());
+      store.createOnce(
+          ObjectNames.segment(name, archiver.nextToStore()), archiver.uploads().removeFirst());
       archiver.segmentStored();
     }
   }

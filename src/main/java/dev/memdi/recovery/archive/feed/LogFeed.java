@@ -1,11 +1,14 @@
 package dev.memdi.recovery.archive.feed;
 
+import dev.memdi.api.jdk.Futures;
 import dev.memdi.raft.LogPage;
 import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.routing.Router;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /** Answers an archiver's request for entries, with a page from the leader of each shard. */
 public final class LogFeed {
@@ -23,21 +26,14 @@ public final class LogFeed {
     int shards = reads && !router.keyspace().isLeaderless() ? router.shards() : 0;
     LogCursor after = request.after();
     boolean fits = after.firstShard() == router.keyspace().first() && after.shards() == shards;
-    List<CompletableFuture<LogPage>> pages = new ArrayList<>();
-    for (int shard = 0; shard < shards; shard++) {
-      CompletableFuture<LogPage> page = new CompletableFuture<>();
-      pages.add(page);
-      router.readLog(
-          shard,
-          request.reader(),
-          fits ? after.positions().get(shard) : LogPosition.NOWHERE,
-          Math.clamp(ANSWER_BYTES / shards, MIN_PAGE_BYTES, MAX_PAGE_BYTES),
-          page::complete);
-    }
-    return CompletableFuture.allOf(pages.toArray(CompletableFuture[]::new))
-        .thenApply(_ ->
-            new FeedCodec.LogAnswer(
-                cluster, bounded(pages.stream().map(CompletableFuture::join).toList())));
+    IntFunction<CompletableFuture<LogPage>> ask =
+        shard -> {
+          LogPosition from = fits ? after.positions().get(shard) : LogPosition.NOWHERE;
+          int bytes = Math.clamp(ANSWER_BYTES / shards, MIN_PAGE_BYTES, MAX_PAGE_BYTES);
+          return Futures.of(page -> router.readLog(shard, request.reader(), from, bytes, page));
+        };
+    return Futures.all(IntStream.range(0, shards).mapToObj(ask))
+        .thenApply(pages -> new FeedCodec.LogAnswer(cluster, bounded(pages)));
   }
 
   /**

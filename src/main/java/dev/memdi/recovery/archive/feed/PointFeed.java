@@ -1,6 +1,7 @@
 package dev.memdi.recovery.archive.feed;
 
 import dev.memdi.api.Refusal;
+import dev.memdi.api.jdk.Futures;
 import dev.memdi.raft.SnapshotExporter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
@@ -54,10 +55,8 @@ public final class PointFeed implements AutoCloseable {
     return opened.thenCompose(snapshots -> {
       List<ShardCopy> copies = snapshots.copies();
       long millis = wallClock.getAsLong() + 1; // rounded up
-      var all = copies.stream().map(copy -> chunk(copy, SnapshotExporter.NO_CHUNK)).toList();
-      return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
-          .thenApply(_ -> {
-            var ends = all.stream().map(CompletableFuture::join).toList();
+      return Futures.all(copies.stream().map(copy -> chunk(copy, SnapshotExporter.NO_CHUNK)))
+          .thenApply(ends -> {
             var positions = ends.stream().map(SnapshotExporter.Chunk::position).toList();
             var times = ends.stream().map(SnapshotExporter.Chunk::shardTime).toList();
             var cursor = new LogCursor(snapshots.keyspace().first(), positions);

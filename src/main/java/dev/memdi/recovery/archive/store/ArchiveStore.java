@@ -5,6 +5,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -25,6 +26,23 @@ public interface ArchiveStore extends Closeable {
 
   /** Like {@link #create(String, Bytes)}, for the content of a file of any size. */
   void create(String name, Path file) throws IOException;
+
+  /**
+   * Like {@link #create(String, Bytes)}, but may be retried after any failure.
+   *
+   * @throws ExistsException if the name has another content
+   */
+  default void createOnce(String name, Bytes content) throws IOException {
+    try {
+      create(name, content);
+    } catch (ExistsException e) {
+      try (InputStream stored = read(name)) { // an earlier attempt may have lost its answer
+        if (!Arrays.equals(stored.readNBytes(content.length() + 1), content.array())) {
+          throw e;
+        }
+      }
+    }
+  }
 
   /**
    * Opens an object. Closing the stream early does not transfer the rest.

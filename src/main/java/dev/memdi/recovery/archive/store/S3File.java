@@ -41,6 +41,17 @@ public final class S3File implements Closeable {
 
     /** A request has failed, and will be retried. */
     void retrying(IOException failure);
+
+    /** Copies a stream, and reports each step. {@code total} is 0 if it is not known. */
+    default void copy(InputStream in, OutputStream out, long total) throws IOException {
+      byte[] buffer = new byte[1 << 16];
+      long done = 0;
+      for (int count; (count = in.read(buffer)) >= 0; ) {
+        out.write(buffer, 0, count);
+        done += count;
+        transferred(done, total);
+      }
+    }
   }
 
   private final S3Store store;
@@ -242,13 +253,7 @@ public final class S3File implements Closeable {
   /** Copies the object. After a lost connection it resumes where it was. */
   public void download(OutputStream out, Progress progress) throws IOException {
     try (S3Download in = new S3Download(store, name, progress::retrying)) {
-      byte[] buffer = new byte[1 << 16];
-      long done = 0;
-      for (int count; (count = in.read(buffer)) >= 0; ) {
-        out.write(buffer, 0, count);
-        done += count;
-        progress.transferred(done, Math.max(0, in.size()));
-      }
+      progress.copy(in, out, Math.max(0, in.size()));
     }
   }
 
