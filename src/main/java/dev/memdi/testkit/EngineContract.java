@@ -275,42 +275,33 @@ public final class EngineContract {
       byte[] to,
       int max,
       String when) {
-    compareScan(reader, reader::scan, rows.subMap(from, true, to, false), from, to, max, when);
-    var backward = rows.subMap(from, true, to, false).descendingMap();
-    compareScan(reader, reader::scanBackward, backward, from, to, max, when + ", backward");
-  }
-
-  private interface Scan {
-    void run(byte[] from, byte[] to, EngineReader.Visitor visitor);
-  }
-
-  private static void compareScan(
-      EngineReader reader,
-      Scan scan,
-      NavigableMap<byte[], byte[]> rows,
-      byte[] from,
-      byte[] to,
-      int max,
-      String when) {
-    var left = rows.entrySet().stream().limit(max).iterator();
-    int[] visits = {0};
-    scan.run(
-        from,
-        to,
-        (key, value) -> {
-          require(left.hasNext(), "a scan goes past its end, or its visitor's stop, " + when);
-          var row = left.next();
-          require(
-              Arrays.equals(key, row.getKey()) && Arrays.equals(value, row.getValue()),
-              "a scan has a wrong row "
-                  + when
-                  + ", at key "
-                  + HexFormat.of().formatHex(row.getKey()));
-          require(Arrays.equals(reader.get(key), value), "get is wrong " + when);
-          reader.scan(key, END, (_, _) -> false);
-          return ++visits[0] < max;
-        });
-    require(!left.hasNext(), "a scan ends early " + when);
+    var range = rows.subMap(from, true, to, false);
+    for (boolean backward : List.of(false, true)) {
+      String how = backward ? when + ", backward" : when;
+      var left =
+          (backward ? range.descendingMap() : range).entrySet().stream().limit(max).iterator();
+      int[] visits = {0};
+      EngineReader.Visitor visitor =
+          (key, value) -> {
+            require(left.hasNext(), "a scan goes past its end, or its visitor's stop, " + how);
+            var row = left.next();
+            require(
+                Arrays.equals(key, row.getKey()) && Arrays.equals(value, row.getValue()),
+                "a scan has a wrong row "
+                    + how
+                    + ", at key "
+                    + HexFormat.of().formatHex(row.getKey()));
+            require(Arrays.equals(reader.get(key), value), "get is wrong " + how);
+            reader.scan(key, END, (_, _) -> false);
+            return ++visits[0] < max;
+          };
+      if (backward) {
+        reader.scanBackward(from, to, visitor);
+      } else {
+        reader.scan(from, to, visitor);
+      }
+      require(!left.hasNext(), "a scan ends early " + how);
+    }
   }
 
   private static byte[] key(Random random) {
