@@ -3,14 +3,12 @@ package dev.memdi.cli.admin;
 import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.PlacementJson;
 import dev.memdi.admin.json.VerdictJson;
-import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code memdi drain}: moves all replicas away from a node. */
 @Command(
@@ -23,7 +21,7 @@ import picocli.CommandLine.Parameters;
           + " Repeat it to see the progress.",
       ""
     })
-public final class DrainCommand extends ClusterCommand {
+public final class DrainCommand extends MembershipCommands.OfNode {
 
   /** The states of the balancer that show that it has seen the drain. */
   private static final List<String> ANSWERS = List.of("moving", "blocked");
@@ -39,16 +37,11 @@ public final class DrainCommand extends ClusterCommand {
   @Option(names = "--wait", description = "Wait until the node has no replica any more.")
   private boolean wait;
 
-  @Parameters(paramLabel = "NODE", description = "The name of the node.")
-  private String name = "";
-
   private boolean wasDraining;
 
   @Override
   protected void run(NodeClient node) throws IOException, InterruptedException {
-    if (undo && wait) {
-      throw usageError("--undo is done at once: leave out --wait");
-    }
+    require(!(undo && wait), "--undo is done at once: leave out --wait");
     var command = undo ? Endpoint.CANCEL_DRAIN : Endpoint.DRAIN_NODE;
     String answer = submit(node, command.at(escape(name)).with("?timeout=15s"));
     if (!undo && !wait && !wantsJson() && parse(answer, VerdictJson.class).obstacles().isEmpty()) {

@@ -16,6 +16,10 @@ import java.util.stream.IntStream;
 
 /** The hot keys and the heavy clients in {@code memdi top}. */
 final class HotSpots {
+  private static final String[] CLIENT_TITLES = {
+    "HEAVY CLIENT", "NODE", "ADDRESS", "NAME", "USER", "COMMANDS/S", "IN/S", "OUT/S"
+  };
+
   private HotSpots() {}
 
   /** Returns the tables for the time since the last call, or the reason why there are none. */
@@ -31,19 +35,9 @@ final class HotSpots {
       return "\nNo hot keys: " + reply.path("error").asText() + "\n";
     }
     StringWriter text = new StringWriter();
-    print(reply.path(0), new PrintWriter(text), 0, "HOT KEY", "KEYSPACE", "DATABASE", "REQUESTS/S");
-    print(
-        reply.path(1),
-        new PrintWriter(text),
-        2,
-        "HEAVY CLIENT",
-        "NODE",
-        "ADDRESS",
-        "NAME",
-        "USER",
-        "COMMANDS/S",
-        "IN/S",
-        "OUT/S");
+    PrintWriter out = new PrintWriter(text);
+    print(reply.path(0), out, 0, "HOT KEY", "KEYSPACE", "DATABASE", "REQUESTS/S");
+    print(reply.path(1), out, 2, CLIENT_TITLES);
     return text.toString();
   }
 

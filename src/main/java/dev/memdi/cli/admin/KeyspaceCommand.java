@@ -302,9 +302,7 @@ public final class KeyspaceCommand extends CommandGroup {
     @Override
     protected void run(NodeClient node) throws IOException {
       Map<String, String> limits = quota.parameters();
-      if (none && !limits.isEmpty()) {
-        throw usageError("--none takes all limits away: leave out the others");
-      }
+      require(!none || limits.isEmpty(), "--none takes all limits away: leave out the others");
       if (none) {
         submit(node, Endpoint.REMOVE_QUOTA.at(escape(name)).with(query(limits)));
       } else if (limits.isEmpty()) {

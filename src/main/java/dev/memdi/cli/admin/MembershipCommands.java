@@ -20,6 +20,12 @@ import picocli.CommandLine.Parameters;
 public final class MembershipCommands {
   private MembershipCommands() {}
 
+  /** A command whose only parameter is a node. */
+  abstract static class OfNode extends ClusterCommand {
+    @Parameters(paramLabel = "NODE", description = "The name of the node.")
+    String name = "";
+  }
+
   @Command(
       name = "nodes",
       description = {
@@ -114,11 +120,8 @@ public final class MembershipCommands {
             + " cluster for good, use memdi remove.",
         ""
       })
-  public static final class Stop extends ClusterCommand {
+  public static final class Stop extends OfNode {
     @Mixin private Confirmation confirmation;
-
-    @Parameters(paramLabel = "NODE", description = "The name of the node.")
-    private String name = "";
 
     @Override
     protected void run(NodeClient cluster) throws IOException {
@@ -136,7 +139,7 @@ public final class MembershipCommands {
         "The command returns once the cluster accepts it. Repeat it to see the progress.",
         ""
       })
-  public static final class Remove extends ClusterCommand {
+  public static final class Remove extends OfNode {
     @Option(
         names = "--gone",
         description =
@@ -145,9 +148,6 @@ public final class MembershipCommands {
     private boolean gone;
 
     @Mixin private Confirmation confirmation;
-
-    @Parameters(paramLabel = "NODE", description = "The name of the node.")
-    private String name = "";
 
     @Override
     protected void run(NodeClient node) throws IOException {

@@ -3,14 +3,12 @@ package dev.memdi.cli.admin;
 import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.ReshardingsJson;
 import dev.memdi.api.Keyspaces;
-import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code memdi keyspace reshard}: changes the number of shards of a keyspace. */
 @Command(
@@ -25,10 +23,7 @@ import picocli.CommandLine.Parameters;
       "  memdi keyspace reshard default --shards auto",
       ""
     })
-public final class ReshardCommand extends ClusterCommand {
-  @Parameters(paramLabel = "NAME", description = "The name of the keyspace.")
-  private String name = "";
-
+public final class ReshardCommand extends KeyspaceCommand.OfKeyspace {
   @Option(
       names = "--shards",
       paramLabel = "N",
@@ -56,16 +51,14 @@ public final class ReshardCommand extends ClusterCommand {
 
   @Override
   protected void run(NodeClient node) throws IOException, InterruptedException {
+    boolean asksForShards = shards.isPresent() || dryRun || wait;
     if (cancel) {
-      if (shards.isPresent() || dryRun || wait || postpone.isPresent()) {
-        throw usageError(
-            "--cancel stands alone: leave out --shards, --dry-run and --wait, or --postpone");
-      }
+      require(
+          !asksForShards && postpone.isEmpty(),
+          "--cancel stands alone: leave out --shards, --dry-run and --wait, or --postpone");
       submit(node, Endpoint.CANCEL_RESHARDING.at(escape(name)).with(query(Map.of())));
     } else if (postpone.isPresent()) {
-      if (shards.isPresent() || dryRun || wait) {
-        throw usageError("--postpone stands alone: leave out --shards, --dry-run and --wait");
-      }
+      require(!asksForShards, "--postpone stands alone: leave out --shards, --dry-run and --wait");
       String query = query(Map.of("postpone", postpone.get()));
       submit(node, Endpoint.RESHARD.at(escape(name)).with(query));
     } else {
@@ -78,18 +71,16 @@ public final class ReshardCommand extends ClusterCommand {
     String text =
         shards.orElseThrow(() -> usageError("give --shards N, or --cancel, or --postpone TIME"));
     int target = text.matches("[0-9]{1,4}") ? Integer.parseInt(text) : 0;
-    if (text.equalsIgnoreCase("auto") && dryRun) {
-      throw usageError("--dry-run needs a number of shards");
-    } else if (!text.equalsIgnoreCase("auto") && (target < 1 || target > Keyspaces.MOST_SHARDS)) {
-      throw usageError("--shards: %s is not from 1 to 1024, or auto".formatted(text));
-    }
+    boolean isAuto = text.equalsIgnoreCase("auto");
+    require(!(isAuto && dryRun), "--dry-run needs a number of shards");
+    require(
+        isAuto || (target >= 1 && target <= Keyspaces.MOST_SHARDS),
+        "--shards: %s is not from 1 to 1024, or auto".formatted(text));
     return target;
   }
 
   private void reshard(NodeClient node, int target) throws IOException, InterruptedException {
-    if (dryRun && wait) {
-      throw usageError("--dry-run starts nothing: leave out --wait");
-    }
+    require(!(dryRun && wait), "--dry-run starts nothing: leave out --wait");
     String query = query(Map.of("shards", target == 0 ? "auto" : Integer.toString(target)));
     if (dryRun) {
       String plan = node.send(Endpoint.PLAN_RESHARDING.at(escape(name)).with(query));

@@ -46,10 +46,9 @@ public final class SettingCommands {
 
     @Override
     protected void run(NodeClient node) throws IOException {
-      if (!key.startsWith("memdi.") && !key.startsWith("pekko.")) {
-        throw usageError(
-            "'%s' is not a setting such as memdi.requests.timeout; %s".formatted(key, FOR_KEYS));
-      }
+      require(
+          key.startsWith("memdi.") || key.startsWith("pekko."),
+          "'%s' is not a setting such as memdi.requests.timeout; %s".formatted(key, FOR_KEYS));
       if (toDefault == value.isPresent()) {
         throw usageError("give a value or --default, as in: memdi set memdi.requests.timeout 9s");
       }

@@ -158,15 +158,11 @@ public final class ShardCommands {
 
     @Override
     protected void run(NodeClient node) throws IOException {
-      if (undo && !from.isEmpty()) {
-        throw usageError("--undo takes a shard and no nodes: the replica stays where it is");
-      }
-      if (!undo && to.isEmpty()) {
-        throw usageError("name the shard and two nodes, as in: memdi move 3 node-1 node-4");
-      }
       if (undo) {
+        require(from.isEmpty(), "--undo takes a shard and no nodes: the replica stays where it is");
         submit(node, Endpoint.CANCEL_MOVE.at(shard).with("?timeout=15s"));
       } else {
+        require(!to.isEmpty(), "name the shard and two nodes, as in: memdi move 3 node-1 node-4");
         String query =
             "?shard=%d&from=%s&to=%s&timeout=15s".formatted(shard, escape(from), escape(to));
         submit(node, Endpoint.MOVE_REPLICA.with(query));

@@ -4,8 +4,8 @@ import dev.memdi.api.Bytes;
 import dev.memdi.cli.backup.ScratchFile;
 import dev.memdi.cli.client.ClusterTls;
 import dev.memdi.cli.client.NodeAuthentication;
-import dev.memdi.cli.client.NodesOption;
-import dev.memdi.cli.client.Subcommand;
+import dev.memdi.cli.client.RemoteCommand;
+import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.cli.terminal.TerminalText;
 import dev.memdi.cli.terminal.TimeText;
 import dev.memdi.config.Durations;
@@ -29,7 +29,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -57,18 +56,14 @@ import picocli.CommandLine.Parameters;
       "  memdi archive --list s3://bucket/shop",
       "  memdi archive --changes s3://bucket/shop --key order:17"
     },
-    abbreviateSynopsis = true,
-    mixinStandardHelpOptions = true,
-    sortOptions = false)
-public final class ArchiveCommand extends Subcommand {
+    abbreviateSynopsis = true)
+public final class ArchiveCommand extends RemoteCommand {
   private static final Duration SHORTEST = Duration.ofMillis(100);
 
   /** Some backup tools read {@code 6m} as months. From this number on, minutes are more likely. */
   private static final Duration SHORTEST_BARE_MINUTES = Duration.ofMinutes(30);
 
   private static final Duration USUAL_KEEP = Duration.ofDays(1);
-
-  @Mixin private NodesOption at = new NodesOption();
 
   @Option(
       names = "--every",
@@ -130,26 +125,22 @@ public final class ArchiveCommand extends Subcommand {
     Map<String, String> environment = environment().variables();
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
-    Consumer<IOException> onRetry =
-        failure -> {
-          err.println("memdi: trying again: " + failure.getMessage());
-          err.flush();
-        };
+    ProgressPrinter progress = new ProgressPrinter(err);
+    Consumer<IOException> onRetry = e -> progress.print("memdi: trying again: " + e.getMessage());
     try (ArchiveStore store = ArchiveStores.open(target, environment, onRetry);
         ScratchFile scratch = new ScratchFile(environment)) {
+      ArchiveReport report = new ArchiveReport(store, points, out, err);
       if (list && !verify) {
-        return new ArchiveReport(store, points, out, err).list() ? ExitCode.OK : ExitCode.SOFTWARE;
+        return report.list() ? ExitCode.OK : ExitCode.SOFTWARE;
       }
       Zstandard.loadBeside(scratch.parent().resolve("archive"));
       Zstandard.require("an archive");
       if (changes) {
         Optional<Bytes> name = key.map(it -> Bytes.wrap(TerminalText.encode(it)));
-        new ArchiveReport(store, points, out, err).changes(since(), name, scratch.directory());
+        report.changes(since(), name, scratch.directory());
         return ExitCode.OK;
       } else if (verify) {
-        return new ArchiveReport(store, points, out, err).verify(scratch.directory())
-            ? ExitCode.OK
-            : ExitCode.SOFTWARE;
+        return report.verify(scratch.directory()) ? ExitCode.OK : ExitCode.SOFTWARE;
       }
       try (var context =
           new ArchiverContext(at.nodes(), store, policy, scratch.parent(), new ArchiverLog(out))) {
@@ -192,9 +183,7 @@ public final class ArchiveCommand extends Subcommand {
     if (target.isBlank() || target.equals("-")) {
       throw usageError("TARGET must be a directory, or s3://BUCKET/PREFIX");
     }
-    if (points && !list && !verify) {
-      throw usageError("--points needs --list or --verify");
-    }
+    require(!points || list || verify, "--points needs --list or --verify");
     for (String option : List.of("--every", "--keep", "--metrics")) {
       require(
           !(list || verify || changes) || !has(option),

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.memdi.recovery.archive.KeyspaceArchiver;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -11,12 +12,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Serves the age of an archive, or the lag of a standby, to Prometheus. */
-public final class ArchiveMetrics implements AutoCloseable {
-  private final HttpServer server;
-
-  private ArchiveMetrics(HttpServer server) {
-    this.server = server;
-  }
+public final class ArchiveMetrics {
+  private ArchiveMetrics() {}
 
   /** Reads the option {@code --metrics}. */
   public static InetSocketAddress address(
@@ -30,7 +27,7 @@ public final class ArchiveMetrics implements AutoCloseable {
     }
   }
 
-  public static ArchiveMetrics serve(InetSocketAddress address, Supplier<String> text)
+  public static Closeable serve(InetSocketAddress address, Supplier<String> text)
       throws IOException {
     HttpServer server;
     try {
@@ -56,7 +53,7 @@ public final class ArchiveMetrics implements AutoCloseable {
           }
         });
     server.start();
-    return new ArchiveMetrics(server);
+    return () -> server.stop(0);
   }
 
   /** The lines that begin a gauge. */
@@ -75,10 +72,5 @@ public final class ArchiveMetrics implements AutoCloseable {
       text.append(name + "{keyspace=\"" + keyspace + "\"" + labels + "} " + age + "\n");
     });
     return text.toString();
-  }
-
-  @Override
-  public void close() {
-    server.stop(0);
   }
 }

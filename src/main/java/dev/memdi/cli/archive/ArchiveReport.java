@@ -53,7 +53,7 @@ final class ArchiveReport {
   /** Rebuilds each point, and reads each copy. Returns whether nothing is wrong. */
   boolean verify(Path scratch) throws IOException {
     for (KeyspaceArchive archive : keyspaces()) {
-      var workspace = workspace(archive, scratch);
+      var workspace = PointReplay.Workspace.of(scratch, archive.keyspace(), progress::update);
       try {
         faults.addAll(ArchiveCheck.run(archive, workspace));
       } catch (MalformedBytesException | EngineException | IllegalStateException e) {
@@ -87,8 +87,9 @@ final class ArchiveReport {
         progress.print("%s: it has no log".formatted(archive.keyspace()));
         continue;
       }
+      var workspace = PointReplay.Workspace.of(scratch, archive.keyspace(), progress::update);
       try {
-        var found = ArchivedChanges.find(archive, since, name, workspace(archive, scratch));
+        var found = ArchivedChanges.find(archive, since, name, workspace);
         for (ArchivedChanges.Change it : found) {
           out.printf(
               "%s  %s: %s%n", TimeText.format(it.time(), zone), archive.keyspace(), it.what());
@@ -107,13 +108,6 @@ final class ArchiveReport {
         throw cannotReplay(archive, e);
       }
     }
-  }
-
-  private PointReplay.Workspace workspace(KeyspaceArchive archive, Path scratch) {
-    return new PointReplay.Workspace(
-        scratch,
-        Runtime.getRuntime().maxMemory(),
-        doing -> progress.update(archive.keyspace() + ": " + doing));
   }
 
   private static IOException cannotReplay(KeyspaceArchive archive, RuntimeException e) {

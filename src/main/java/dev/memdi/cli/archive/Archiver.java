@@ -40,7 +40,7 @@ final class Archiver {
   private final ArchiverContext context;
   private final LeaderlessCopies copies;
   private final Map<String, KeyspaceWorker> workers = new ConcurrentHashMap<>();
-  private volatile Set<String> present; // the keyspaces with leaders
+  private volatile Set<String> present = Set.of(Keyspace.DEFAULT); // the keyspaces with leaders
   private final Set<String> undropped = new HashSet<>(); // keyspaces, by the archive
   private SetupJson storedSetup = SetupJson.unknown(false); // in this run
 
@@ -59,7 +59,6 @@ final class Archiver {
       }
     }
     this.copies = new LeaderlessCopies(context, all.values());
-    this.present = Set.of(Keyspace.DEFAULT);
   }
 
   void start() {
@@ -72,11 +71,8 @@ final class Archiver {
   private SortedMap<String, Long> coveredAt() {
     SortedMap<String, Long> times = new TreeMap<>();
     for (String name : present) {
-      times.put(
-          name,
-          Optional.ofNullable(workers.get(name))
-              .map(KeyspaceWorker::coveredAt)
-              .orElse(KeyspaceArchiver.NEVER));
+      KeyspaceWorker worker = workers.get(name);
+      times.put(name, worker == null ? KeyspaceArchiver.NEVER : worker.coveredAt());
     }
     return times;
   }

@@ -206,11 +206,7 @@ public record ArchiveRestore(
       BackupWriter writer,
       int firstShard)
       throws IOException {
-    var workspace =
-        new PointReplay.Workspace(
-            scratch,
-            Runtime.getRuntime().maxMemory(),
-            doing -> progress.update(archive.keyspace() + ": " + doing));
+    var workspace = PointReplay.Workspace.of(scratch, archive.keyspace(), progress::update);
     PointReplay.Visitor export =
         (shard, point, state) -> {
           writer.beginShard(

@@ -8,7 +8,7 @@ import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.client.NodesOption;
-import dev.memdi.cli.client.Subcommand;
+import dev.memdi.cli.client.RemoteCommand;
 import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.cli.terminal.StandardStreams;
@@ -28,7 +28,6 @@ import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -56,18 +55,14 @@ import picocli.CommandLine.Parameters;
       "  memdi backup --at http://127.0.0.1:3001 monday.backup",
       "  memdi backup s3://backups/shop/monday.backup",
       "  memdi backup - | gpg --encrypt --recipient ops > monday.backup.gpg"
-    },
-    mixinStandardHelpOptions = true,
-    sortOptions = false)
-public final class BackupCommand extends Subcommand {
+    })
+public final class BackupCommand extends RemoteCommand {
   static final String S3_HELP =
       "For S3, set AWS_REGION and the usual credentials, such as AWS_ACCESS_KEY_ID and"
           + " AWS_SECRET_ACCESS_KEY. AWS_ENDPOINT_URL names a compatible store. With S3 or a pipe,"
           + " the backup passes through a temporary file in TMPDIR.";
 
   private final Duration pause;
-
-  @Mixin private NodesOption at = new NodesOption();
 
   @Option(names = "--from", paramLabel = "URL", description = "The same as --at.")
   private Optional<String> from = Optional.empty();
@@ -176,9 +171,7 @@ public final class BackupCommand extends Subcommand {
     try (InputStream in = cipher.read(scratch.path())) {
       byte[] buffer = new byte[1 << 16];
       long done = 0;
-      for (int count = in.readNBytes(buffer, 0, buffer.length);
-          count > 0;
-          count = in.readNBytes(buffer, 0, buffer.length)) {
+      for (int count; (count = in.readNBytes(buffer, 0, buffer.length)) > 0; ) {
         streams.out().write(buffer, 0, count);
         if (streams.out().checkError()) { // flushes too
           throw new IOException(

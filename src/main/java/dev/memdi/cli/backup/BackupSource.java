@@ -56,14 +56,8 @@ final class BackupSource {
 
   private static Path copy(InputStream in, ScratchFile scratch, TransferProgress progress)
       throws IOException {
-    byte[] buffer = new byte[1 << 16];
-    long done = 0;
     try (OutputStream out = scratch.open()) {
-      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-        out.write(buffer, 0, count);
-        done += count;
-        progress.transferred(done, 0);
-      }
+      progress.copy(in, out, 0);
     }
     return scratch.path();
   }

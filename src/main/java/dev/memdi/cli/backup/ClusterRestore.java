@@ -8,6 +8,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.cli.backup.RestorePlan.Existing;
 import dev.memdi.cli.client.KeyspaceGrowth;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeUrl;
@@ -75,11 +76,7 @@ public final class ClusterRestore {
         CheckedBackup.check(file, keyspace, new CheckedBackup.Choice(List.of(), false), progress);
     var plan =
         new RestorePlan(
-            Map.of(keyspace, keyspace),
-            RestorePlan.Existing.OVERWRITTEN,
-            true,
-            true,
-            Optional.empty());
+            Map.of(keyspace, keyspace), Existing.OVERWRITTEN, true, true, Optional.empty());
     var _ = new ClusterRestore(node, backup, plan, progress).run();
   }
 
@@ -125,7 +122,7 @@ public final class ClusterRestore {
   }
 
   private boolean merges() {
-    return plan.existing() == RestorePlan.Existing.MERGED;
+    return plan.existing() == Existing.MERGED;
   }
 
   private void writeKeys() throws IOException, InterruptedException {

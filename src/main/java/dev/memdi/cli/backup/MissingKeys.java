@@ -155,22 +155,14 @@ final class MissingKeys {
 
   private void addString(Result.Entry string) {
     Key key = string.key();
-    List<Step> steps =
-        withTtl(string, List.of(new Step.Make(Operation.Set.of(key, string.value()))));
-    create(
-        key,
-        steps,
-        () -> {},
-        () ->
-            send(
-                List.of(),
-                List.of(new Step.Look(key)),
-                found -> {
-                  if (!(resultOf(found) instanceof Result.Found it
-                      && it.value().equals(string.value()))) {
-                    listener.ended(key, Ending.KEPT, "it has another value");
-                  }
-                }));
+    Consumer<Outcome> compare =
+        found -> {
+          if (!(resultOf(found) instanceof Result.Found it && it.value().equals(string.value()))) {
+            listener.ended(key, Ending.KEPT, "it has another value");
+          }
+        };
+    List<Step> set = List.of(new Step.Make(Operation.Set.of(key, string.value())));
+    create(string, set, () -> {}, () -> send(List.of(), List.of(new Step.Look(key)), compare));
   }
 
   private void endCollection() {
@@ -186,15 +178,15 @@ final class MissingKeys {
     if (!pieces.isEmpty()) {
       // The first piece creates the key with its TTL. No later one may create it without.
       create(
-          key,
-          withTtl(first, pieces.getFirst()),
+          first,
+          pieces.getFirst(),
           () -> merge(key, pieces, 1, false),
           () -> merge(key, pieces, 0, true));
     } else if (type.needsCommands() || Database.of(key) == Database.SCRIPTS) {
       var steps = all.stream().<Step>map(it -> new Step.Alter(key, type, it.toEdit())).toList();
       create(
-          key,
-          withTtl(first, steps),
+          first,
+          steps,
           () -> {},
           () -> {
             if (Database.of(key) != Database.SCRIPTS) {
@@ -248,20 +240,16 @@ final class MissingKeys {
     return steps;
   }
 
-  private List<Step> withTtl(Result.Entry entry, List<Step> steps) {
-    List<Step> all = new ArrayList<>(steps);
-    entry
-        .ttl()
-        .ifPresent(ttl ->
-            all.add(
-                DataCommands.stepOn(entry.key(), "PEXPIREAT", arguments(origin + ttl.toMillis()))));
-    return all;
-  }
-
-  private void create(Key key, List<Step> steps, Runnable whenNew, Runnable whenPresent) {
+  /** Writes an absent key, with the TTL of its entry. */
+  private void create(
+      Result.Entry entry, List<Step> steps, Runnable whenNew, Runnable whenPresent) {
+    Key key = entry.key();
+    List<Step> withTtl = new ArrayList<>(steps);
+    Optional<Long> deadline = entry.ttl().map(ttl -> origin + ttl.toMillis());
+    deadline.ifPresent(at -> withTtl.add(DataCommands.stepOn(key, "PEXPIREAT", arguments(at))));
     send(
         List.of(new Check(key, Condition.ABSENT)),
-        steps,
+        withTtl,
         outcome -> {
           if (outcome instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
             whenPresent.run();

@@ -16,7 +16,6 @@ import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.recovery.backup.Part;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -183,8 +182,8 @@ final class RestoreCheck {
             .map(it -> new Result.Entry(it.key(), Bytes.EMPTY, it.revision(), Optional.empty()));
     byte[] page = CopyStream.pageBytes(names.toList()).array();
     try {
-      return new Retry(Duration.ofMinutes(1))
-          .get(() -> node.post("/present?timeout=15s&keyspace=" + keyspace, page));
+      return Retry.FOR_A_MINUTE.get(
+          () -> node.post("/present?timeout=15s&keyspace=" + keyspace, page));
     } catch (NodeClient.RefusedException e) {
       if (e.isSizeRelated() && entries.size() > 1) {
         int half = entries.size() / 2;

@@ -7,8 +7,7 @@ import dev.memdi.cli.backup.RestorePlan.Existing;
 import dev.memdi.cli.client.ClusterTls;
 import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodeClient;
-import dev.memdi.cli.client.NodesOption;
-import dev.memdi.cli.client.Subcommand;
+import dev.memdi.cli.client.RemoteCommand;
 import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.cli.terminal.TerminalText;
@@ -38,7 +37,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -72,14 +70,10 @@ import picocli.CommandLine.Parameters;
       "  memdi restore --check s3://backups/shop/monday.backup",
       "  memdi restore --keyspace default --as old --create-keyspaces monday.backup"
     },
-    abbreviateSynopsis = true,
-    mixinStandardHelpOptions = true,
-    sortOptions = false)
-public final class RestoreCommand extends Subcommand {
+    abbreviateSynopsis = true)
+public final class RestoreCommand extends RemoteCommand {
   /** A restore by time loses at most the writes of these last seconds: see docs/recovery.md. */
   private static final Duration MAX_COPY_AGE = Duration.ofSeconds(15);
-
-  @Mixin private NodesOption at = new NodesOption();
 
   @Option(names = "--to", paramLabel = "URL", description = "The same as --at.")
   private Optional<String> to = Optional.empty();

@@ -91,12 +91,9 @@ final class RestoredSetup implements AutoCloseable {
 
   private void useOwnUser() throws IOException {
     String secret = Secrets.generate();
+    List<String> rules = List.of("reset", "on", ">" + secret, "role=admin");
     try {
-      new ClusterUsers(node)
-          .change(
-              OWN_USER,
-              List.of("reset", "on", ">" + secret, "role=admin"),
-              ChangeUser.Expected.ANY);
+      new ClusterUsers(node).change(OWN_USER, rules, ChangeUser.Expected.ANY);
     } catch (NodeClient.RefusedException e) {
       throw new UnfitException(
           "%s takes no users (%s)".formatted(node.reached(), e.getMessage()),

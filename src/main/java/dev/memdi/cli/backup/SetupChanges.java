@@ -11,7 +11,6 @@ import dev.memdi.cli.client.Retry;
 import dev.memdi.cli.security.ClusterUsers;
 import dev.memdi.config.LiveSettings;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +38,7 @@ public record SetupChanges(NodeClient node, SetupJson wanted, SetupJson present)
     /** Returns the reason if the cluster refuses it. */
     public Optional<String> apply() throws IOException, InterruptedException {
       try {
-        new Retry(Duration.ofMinutes(1)).run(request);
+        Retry.FOR_A_MINUTE.run(request);
         return Optional.empty();
       } catch (NodeClient.RefusedException e) {
         if (e.isTransient()) {

@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** A command that sends its requests to any node of a running cluster. */
@@ -33,10 +32,8 @@ import picocli.CommandLine.Option;
       ClusterTls.HELP,
       "",
       "Exit codes: 0 success, 1 failure, 2 the command line is wrong."
-    },
-    mixinStandardHelpOptions = true,
-    sortOptions = false)
-public abstract class ClusterCommand extends Subcommand {
+    })
+public abstract class ClusterCommand extends RemoteCommand {
 
   /** Longer than a change of leader takes, also on a busy machine. */
   private static final Duration SETTLES_IN = Duration.ofSeconds(2);
@@ -46,8 +43,6 @@ public abstract class ClusterCommand extends Subcommand {
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
 
   private int exitCode = ExitCode.OK;
-
-  @Mixin private NodesOption at = new NodesOption();
 
   @Option(names = "--json", description = "Print the answer of the node, which is JSON.")
   private boolean json;
@@ -102,16 +97,11 @@ public abstract class ClusterCommand extends Subcommand {
     return submit(() -> node.send(command));
   }
 
-  /** Sends one request to a node. */
-  protected interface Request {
-    String answer() throws IOException;
-  }
-
   /** Submits an operator's command, prints the response, and returns it. */
-  protected final String submit(Request request) throws IOException {
+  protected final String submit(Retry.Query<String> request) throws IOException {
     String answer;
     try {
-      answer = request.answer();
+      answer = request.ask();
     } catch (NodeClient.RefusedException | ConnectException | UnknownHostException e) {
       throw e;
     } catch (IOException e) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.memdi.api.Bytes;
 import dev.memdi.cli.terminal.TerminalText;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -13,6 +14,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Function;
 
 /** The replies of one connection through {@code POST /resp}, in the JSON of {@code /command}. */
@@ -31,6 +33,20 @@ public final class RedisReplies implements Closeable {
       throws IOException {
     this.in = new BufferedInputStream(node.stream(target, requests, SILENCE));
     this.strings = strings;
+  }
+
+  /** Encodes commands as the requests of the Redis protocol. */
+  public static byte[] requests(List<List<Bytes>> commands) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    for (List<Bytes> words : commands) {
+      out.writeBytes(("*" + words.size() + "\r\n").getBytes(UTF_8));
+      for (Bytes word : words) {
+        out.writeBytes(("$" + word.length() + "\r\n").getBytes(UTF_8));
+        out.writeBytes(word.array());
+        out.writeBytes("\r\n".getBytes(UTF_8));
+      }
+    }
+    return out.toByteArray();
   }
 
   /** Waits for the next reply. */

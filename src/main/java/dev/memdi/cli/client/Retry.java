@@ -11,6 +11,8 @@ import java.util.function.Consumer;
 
 /** Retries a request for a limited time while its error may be temporary. */
 public final class Retry {
+  public static final Retry FOR_A_MINUTE = new Retry(Duration.ofMinutes(1));
+
   private static final long FIRST_PAUSE_MILLIS = 100;
   private static final long MAX_PAUSE_MILLIS = 2_000;
 

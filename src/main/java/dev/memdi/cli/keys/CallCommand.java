@@ -98,10 +98,9 @@ final class CallCommand extends KeyWriteCommand {
           "%s holds for one connection, and each command has its own: %s"
               .formatted(command.name(), command.substitute().get()));
     }
-    if (!ack().isEmpty() || !timeout.isEmpty()) {
-      throw usageError(
-          "--ack and --timeout are for commands on keys, and not for " + command.name());
-    }
+    require(
+        ack().isEmpty() && timeout.isEmpty(),
+        "--ack and --timeout are for commands on keys, and not for " + command.name());
     try {
       runInConnection(node, command);
     } catch (IOException e) {
@@ -165,16 +164,7 @@ final class CallCommand extends KeyWriteCommand {
     // In version 3, the results of a query are seven levels deep.
     boolean isQuery = commands.getLast().name().matches("ft\\.(search|aggregate)");
     body.writeBytes((isQuery ? "HELLO 2\r\n" : "HELLO 3\r\n").getBytes(UTF_8));
-    for (RedisArguments command : commands) {
-      body.writeBytes(("*" + command.words().size() + "\r\n").getBytes(UTF_8));
-      command
-          .bytes()
-          .forEach(word -> {
-            body.writeBytes(("$" + word.length() + "\r\n").getBytes(UTF_8));
-            body.writeBytes(word.array());
-            body.writeBytes("\r\n".getBytes(UTF_8));
-          });
-    }
+    body.writeBytes(RedisReplies.requests(commands.stream().map(RedisArguments::bytes).toList()));
     if (!commands.getLast().isEndless()) {
       body.writeBytes("QUIT\r\n".getBytes(UTF_8));
     }

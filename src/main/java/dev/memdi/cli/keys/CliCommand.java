@@ -11,7 +11,7 @@ import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.CommandEnvironment;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodesOption;
-import dev.memdi.cli.client.Subcommand;
+import dev.memdi.cli.client.RemoteCommand;
 import dev.memdi.cli.terminal.HelpGroups;
 import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.StandardStreams;
@@ -32,7 +32,6 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.HelpCommand;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -49,13 +48,10 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "  memdi cli -n 1 llen jobs",
       "  memdi cli < commands.txt",
       ""
-    },
-    mixinStandardHelpOptions = true)
-public final class CliCommand extends Subcommand implements CommandEnvironment {
+    })
+public final class CliCommand extends RemoteCommand implements CommandEnvironment {
   private final Map<String, String> environment;
   private final StandardStreams streams;
-
-  @Mixin private NodesOption at = new NodesOption();
 
   @Parameters(hidden = true)
   private List<String> unknown = new ArrayList<>();
@@ -102,6 +98,7 @@ public final class CliCommand extends Subcommand implements CommandEnvironment {
     CommandLine cli = new CommandLine(new CliCommand(environment, streams));
     (named.isEmpty() ? all : named).forEach(cli::addSubcommand);
     cli.addSubcommand(new HelpCommand()).setSubcommandsCaseInsensitive(true);
+    cli.getCommandSpec().usageMessage().sortOptions(true);
     cli.getCommandSpec().parser().stopAtPositional(true); // nothing runs after an unknown command
     cli.getCommandSpec().preprocessor((arguments, _, _, _) -> prepare(cli, arguments));
     new HelpGroups()

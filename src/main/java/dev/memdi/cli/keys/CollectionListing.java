@@ -40,7 +40,8 @@ record CollectionListing(KeyCommand command, NodeClient node, String key, String
       return listInOrder(type, limit, printer);
     }
     String route = KeyCommand.path(key) + (type.equals("hash") ? "/fields" : "/members");
-    Pages pages = new Pages(node, command.target(route, Map.of("read", read)), "", limit);
+    String target = command.target(route, Map.of("read", read));
+    Pages pages = new Pages(node, target, "", limit, /* isFiltered= */ false);
     boolean wanted = true;
     while (wanted && pages.hasNext()) {
       JsonNode page = pages.next();

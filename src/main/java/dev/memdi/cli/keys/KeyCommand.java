@@ -9,6 +9,7 @@ import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.ClusterTls;
 import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodeClient;
+import dev.memdi.cli.client.Retry;
 import dev.memdi.cli.terminal.Confirmation;
 import dev.memdi.cli.terminal.TerminalText;
 import java.io.IOException;
@@ -116,9 +117,9 @@ abstract class KeyCommand extends ClusterCommand {
   }
 
   /** Sends a request for a key. Returns false if the key does not exist. */
-  static boolean keyExists(Request request) throws IOException {
+  static boolean keyExists(Retry.Query<String> request) throws IOException {
     try {
-      var _ = request.answer();
+      var _ = request.ask();
       return true;
     } catch (NodeClient.RefusedException e) {
       if (e.is("not-found")) {
@@ -249,6 +250,12 @@ abstract class KeyCommand extends ClusterCommand {
     Stream<String> pairs =
         all.entrySet().stream().map(pair -> pair.getKey() + "=" + escape(pair.getValue()));
     return all.isEmpty() ? route : pairs.collect(Collectors.joining("&", route + "?", ""));
+  }
+
+  /** A command for the keys that begin with its argument, or for all keys. */
+  abstract static class OfPrefix extends KeyCommand {
+    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "How the keys begin.")
+    String prefix = "";
   }
 
   /** A command that reads the key in its first argument. */

@@ -65,11 +65,7 @@ abstract class KeyWriteCommand extends KeyCommand {
   /** A command that changes the key in its first argument. */
   abstract static class OfOneKey extends KeyWriteCommand {
     @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
-    private String key = "";
-
-    final String key() {
-      return key;
-    }
+    String key = "";
 
     final String route(String operation, Map<String, String> parameters) {
       return route(key, operation, parameters);

@@ -38,10 +38,7 @@ final class ListingCommands {
   @Command(
       name = "scan",
       description = "Lists the keys that begin with a text, or all keys, in their order.")
-  static final class Scan extends KeyCommand {
-    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "How the keys begin.")
-    private String prefix = "";
-
+  static final class Scan extends KeyCommand.OfPrefix {
     @Option(
         names = "--limit",
         paramLabel = "N",
@@ -140,10 +137,7 @@ final class ListingCommands {
   }
 
   @Command(name = "count", description = "Counts the keys that begin with a text, or all keys.")
-  static final class Count extends KeyCommand {
-    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "How the keys begin.")
-    private String prefix = "";
-
+  static final class Count extends KeyCommand.OfPrefix {
     @Override
     protected void run(NodeClient node) throws IOException {
       String answer = node.send("GET", target("/kv", Map.of("prefix", prefix, "count", "true")));
@@ -153,10 +147,7 @@ final class ListingCommands {
   }
 
   @Command(name = "largest", description = "Finds the keys that take the most memory.")
-  static final class Largest extends KeyCommand {
-    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "How the keys begin.")
-    private String prefix = "";
-
+  static final class Largest extends KeyCommand.OfPrefix {
     @Option(
         names = "--limit",
         paramLabel = "N",
@@ -178,9 +169,7 @@ final class ListingCommands {
 
     @Override
     protected void run(NodeClient node) throws IOException {
-      if (limit < 1) {
-        throw usageError("--limit must be at least 1");
-      }
+      require(limit >= 1, "--limit must be at least 1");
       explainPrefix(prefix, byPrefix ? printPrefixes(node) : printKeys(node));
     }
 
@@ -196,7 +185,7 @@ final class ListingCommands {
 
     private long printKeys(NodeClient node) throws IOException {
       String target = target("/kv", Map.of("prefix", prefix, "type", type, "largest", "" + limit));
-      Pages pages = new Pages(node, target, "", Long.MAX_VALUE);
+      Pages pages = new Pages(node, target, "", Long.MAX_VALUE, /* isFiltered= */ false);
       ProgressPrinter progress = new ProgressPrinter(err());
       List<JsonNode> largest = List.of();
       long examined = 0;

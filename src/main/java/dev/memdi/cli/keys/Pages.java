@@ -28,12 +28,6 @@ final class Pages {
   /**
    * @param show the value of the parameter {@code show}; empty for none
    * @param limit of the elements of all pages
-   */
-  Pages(NodeClient node, String target, String show, long limit) {
-    this(node, target, show, limit, false);
-  }
-
-  /**
    * @param isFiltered whether the node leaves out keys, so that its limit counts others too
    */
   Pages(NodeClient node, String target, String show, long limit, boolean isFiltered) {

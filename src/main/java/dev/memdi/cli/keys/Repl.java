@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -152,9 +151,7 @@ final class Repl {
 
   /** All commands, or only the one of this name. */
   private CommandLine commands(String name) {
-    Object use = new Use(used -> environment.put(KeyCommand.KEYSPACE, used));
-    Object select = new Select(chosen -> environment.put(DatabaseNumber.VARIABLE, chosen));
-    return CliCommand.create(environment, streams, List.of(use, select), name);
+    return CliCommand.create(environment, streams, List.of(new Use(), new Select()), name);
   }
 
   private Map<String, String> descriptions() {
@@ -332,38 +329,25 @@ final class Repl {
   }
 
   @Command(name = "select", description = "Changes the database.")
-  static final class Select extends ClusterCommand {
-    private final Consumer<String> select;
-
+  final class Select extends ClusterCommand {
     @Parameters(
         paramLabel = "DATABASE",
         converter = DatabaseNumber.class,
         description = "Its number.")
     private String number = "";
 
-    Select(Consumer<String> select) {
-      this.select = select;
-    }
-
     /** The node checks each later request, so no command runs in another database. */
     @Override
     protected void run(NodeClient node) {
-      select.accept(number);
+      environment.put(DatabaseNumber.VARIABLE, number);
       out().println("OK");
     }
   }
 
   @Command(name = "use", description = "Changes the keyspace.")
-  static final class Use extends ClusterCommand {
-    private final Consumer<String> select;
-
+  final class Use extends ClusterCommand {
     @Parameters(paramLabel = "KEYSPACE", description = "Its name.")
     private String name = "";
-
-    Use(Consumer<String> select) {
-
-      this.select = select;
-    }
 
     /**
      * Asks for the user's permissions, since every user may read these, but not the cluster's
@@ -380,7 +364,7 @@ final class Repl {
             "there is no keyspace '%s' that you may use; there are: %s"
                 .formatted(name, usable.isEmpty() ? "none" : String.join(", ", usable)));
       }
-      select.accept(name);
+      environment.put(KeyCommand.KEYSPACE, name);
     }
   }
 }

@@ -153,11 +153,11 @@ final class ValueCommands {
       byte[] bytes = value.isPresent() ? TerminalText.encode(value.get()) : content(file.get());
       String revision = node.writeKey("PUT", route("", Map.of("ttl", ttl)), headers(), bytes);
       print("{\"revision\":%s}".formatted(revision), "ok");
-      if (key().matches("memdi(\\.[a-z0-9-]+){2,}")) {
+      if (key.matches("memdi(\\.[a-z0-9-]+){2,}")) {
         err()
             .printf(
                 "memdi: this set a key. A setting is changed outside of memdi cli: memdi set %s VALUE%n",
-                key());
+                key);
       }
     }
 

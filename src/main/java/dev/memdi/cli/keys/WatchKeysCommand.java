@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code memdi cli watch}: prints changes as they happen. */
 @Command(
@@ -22,11 +21,8 @@ import picocli.CommandLine.Parameters;
       "",
       "If the node ends, it resumes at another one, without a gap."
     })
-final class WatchKeysCommand extends KeyCommand {
+final class WatchKeysCommand extends KeyCommand.OfPrefix {
   private static final long PAUSE_MILLIS = 500;
-
-  @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "How the keys begin.")
-  private String prefix = "";
 
   @Option(
       names = "--from-start",

@@ -32,9 +32,7 @@ import picocli.CommandLine.Option;
       "",
       "Only clients on this machine can connect. Ctrl-C stops all nodes. If they all end"
           + " otherwise, and one has failed or was killed, the exit code is 1."
-    },
-    mixinStandardHelpOptions = true,
-    sortOptions = false)
+    })
 public final class LocalCommand extends Subcommand {
   private static final int MAX_PORT = 65535;
 

@@ -1,5 +1,7 @@
 package dev.memdi.cli.local;
 
+import static java.util.stream.Collectors.joining;
+
 import dev.memdi.cli.server.ParentWatch;
 import dev.memdi.config.Address;
 import java.io.File;
@@ -103,11 +105,7 @@ record LocalNode(
 
   /** The command with which a user can start this node, where {@code memdi} runs the program. */
   String commandLine(String memdi) {
-    StringBuilder line = new StringBuilder(memdi + " node");
-    for (String option : options) {
-      line.append(' ').append(quote(option));
-    }
-    return line.toString();
+    return memdi + " node" + options.stream().map(it -> " " + quote(it)).collect(joining());
   }
 
   /** A word as a shell reads it. */

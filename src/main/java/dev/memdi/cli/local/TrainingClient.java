@@ -1,6 +1,7 @@
 package dev.memdi.cli.local;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.cli.client.RedisReplies;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.EOFException;
@@ -9,6 +10,7 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A connection of the {@link TrainingLoad}. It sends prepared requests, so that it costs less than
@@ -22,15 +24,9 @@ final class TrainingClient implements Closeable {
   record Pipeline(Bytes bytes, int answers) {
     /** Commands of the Redis protocol, with spaces between their arguments. */
     static Pipeline ofCommands(List<String> commands) {
-      StringBuilder text = new StringBuilder();
-      for (String command : commands) {
-        String[] arguments = command.split(" ", -1);
-        text.append('*').append(arguments.length).append("\r\n");
-        for (String argument : arguments) {
-          text.append('$').append(argument.length()).append("\r\n").append(argument).append("\r\n");
-        }
-      }
-      return new Pipeline(Bytes.utf8(text.toString()), commands.size());
+      var words =
+          commands.stream().map(it -> Stream.of(it.split(" ", -1)).map(Bytes::utf8).toList());
+      return new Pipeline(Bytes.wrap(RedisReplies.requests(words.toList())), commands.size());
     }
 
     /** One HTTP request. */

@@ -3,12 +3,10 @@ package dev.memdi.cli.migration;
 import static dev.memdi.config.NodeSettings.Resp.CLUSTER_COMMANDS;
 
 import dev.memdi.admin.json.Endpoint;
-import dev.memdi.admin.json.SettingsJson;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import java.io.IOException;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -49,12 +47,8 @@ record ClusterProbes(NodeClient node, String keyspace, boolean mayChange) {
 
   void afterImport(Consumer<String> out) {
     try {
-      Optional<String> chosen =
-          node.get(Endpoint.SETTINGS).settings().stream()
-              .filter(it -> it.key().equals(CLUSTER_COMMANDS))
-              .map(SettingsJson.Setting::value)
-              .findFirst();
-      if (chosen.isPresent()) {
+      var settings = node.get(Endpoint.SETTINGS).settings();
+      if (settings.stream().anyMatch(it -> it.key().equals(CLUSTER_COMMANDS))) {
         return; // an operator or an earlier import has decided
       } else if (mayChange && isUnused(node, keyspace::equals)) { // an import may last hours
         var change = Endpoint.CHANGE_SETTING.at(CLUSTER_COMMANDS);

@@ -7,7 +7,7 @@ import dev.memdi.cli.client.ClusterTls;
 import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.client.NodesOption;
-import dev.memdi.cli.client.Subcommand;
+import dev.memdi.cli.client.RemoteCommand;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.command.types.DataTypes;
 import dev.memdi.config.DurableFile;
@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -42,12 +41,8 @@ import picocli.CommandLine.Parameters;
       "Exit codes: 0 the file is complete, 1 there is none, 2 the command line is wrong.",
       "",
       "  memdi export dump.rdb"
-    },
-    mixinStandardHelpOptions = true,
-    sortOptions = false)
-public final class ExportCommand extends Subcommand {
-  @Mixin private NodesOption at = new NodesOption();
-
+    })
+public final class ExportCommand extends RemoteCommand {
   @Option(
       names = "--keyspace",
       paramLabel = "NAME",

@@ -11,7 +11,7 @@ import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.client.NodesOption;
-import dev.memdi.cli.client.Subcommand;
+import dev.memdi.cli.client.RemoteCommand;
 import dev.memdi.cli.migration.RedisConnection.Server;
 import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.ProgressPrinter;
@@ -32,7 +32,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -60,15 +59,11 @@ import picocli.CommandLine.Parameters;
       "  memdi import --check appendonlydir",
       "  memdi import redis://127.0.0.1:6379",
       "  memdi import --settings /etc/redis/redis.conf"
-    },
-    mixinStandardHelpOptions = true,
-    sortOptions = false)
-public final class ImportCommand extends Subcommand {
+    })
+public final class ImportCommand extends RemoteCommand {
   private static final Pattern URL =
       Pattern.compile(
           "redis(s)?://(?:(?:([^:]*):)?(.*)@)?(\\[[^]]+]|[^:/@]+)(?::(\\d{1,5}))?(?:/(\\d|1[0-5])?)?");
-
-  @Mixin private NodesOption at = new NodesOption();
 
   @Option(
       names = "--keyspace",

@@ -119,35 +119,31 @@ final class RedisConfReader {
   }
 
   /** An ACL file has no quotes and no escapes: they are part of a password. */
-  private void readUsers(Path file, List<String> lines) {
-    for (int at = 0; at < lines.size(); at++) {
-      try {
-        if (!lines.get(at).isEmpty()) {
-          addUser(List.of(lines.get(at).split("[ \t]+", 0)));
-        }
-      } catch (IllegalArgumentException e) {
-        throw failure(file, at, lines.get(at), e);
-      }
-    }
+  private void readUsers(Path file, List<String> lines) throws IOException {
+    forEachLine(file, lines, line -> addUser(List.of(line.split("[ \t]+", 0))));
   }
 
   private void readConf(Path file, List<String> lines, int depth) throws IOException {
+    forEachLine(file, lines, line -> directive(split(line), depth));
+  }
+
+  private interface LineReader {
+    void read(String line) throws IOException;
+  }
+
+  private static void forEachLine(Path file, List<String> lines, LineReader reader)
+      throws IOException {
     for (int at = 0; at < lines.size(); at++) {
       try {
         if (!lines.get(at).isEmpty()) {
-          directive(split(lines.get(at)), depth);
+          reader.read(lines.get(at));
         }
       } catch (IllegalArgumentException e) {
-        throw failure(file, at, lines.get(at), e);
+        boolean isPasted = lines.get(at).contains(RedisSetup.raw(Bytes.utf8("\u00a0")));
+        String why = isPasted ? "it has a no-break space: type a plain one" : e.getMessage();
+        throw new ImportException("%s, line %d: %s".formatted(file, at + 1, why));
       }
     }
-  }
-
-  private static ImportException failure(
-      Path file, int index, String line, IllegalArgumentException e) {
-    boolean isPasted = line.contains(RedisSetup.raw(Bytes.utf8("\u00a0")));
-    String why = isPasted ? "it has a no-break space: type a plain one" : e.getMessage();
-    return new ImportException("%s, line %d: %s".formatted(file, index + 1, why));
   }
 
   private void addUser(List<String> words) {

@@ -6,10 +6,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.cli.client.NodeUrl;
+import dev.memdi.cli.client.RedisReplies;
 import dev.memdi.client.RespReader;
 import dev.memdi.rdb.RdbListener;
 import dev.memdi.rdb.RdbReader;
-import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -200,18 +200,7 @@ final class RedisConnection implements Closeable {
   }
 
   synchronized void send(List<List<Bytes>> commands) throws IOException {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    for (List<Bytes> words : commands) {
-      out.writeBytes(Bytes.utf8("*" + words.size() + "\r\n").array());
-      for (Bytes word : words) {
-        out.writeBytes(
-            Bytes.utf8("$" + word.length() + "\r\n")
-                .concat(word)
-                .concat(Bytes.utf8("\r\n"))
-                .array());
-      }
-    }
-    out.writeTo(socket.getOutputStream());
+    socket.getOutputStream().write(RedisReplies.requests(commands));
   }
 
   /** The fields of {@code INFO}. If that is forbidden, those of {@code HELLO}, which never is. */

@@ -15,15 +15,12 @@ import dev.memdi.cli.client.Retry;
 import dev.memdi.cli.migration.LimitCheck.Room;
 import java.io.IOException;
 import java.io.InputStream;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A keyspace of a cluster, whose keys are read from the copy that backups use. */
 public record RemoteKeyspace(NodeClient node, KeyspacesJson.Entry entry) {
-  private static final Retry RETRY = new Retry(Duration.ofMinutes(1));
-
   /** Receives a string or a part of a collection. Its TTLs count from about {@code millis}. */
   public interface Visitor {
     void visit(int shard, long millis, Result.Entry entry, @Nullable CollectionPart part)
@@ -87,7 +84,7 @@ public record RemoteKeyspace(NodeClient node, KeyspacesJson.Entry entry) {
   /** Retries an attempt while the cluster may only be changing its leaders. */
   public void retry(Retry.Attempt attempt) {
     try {
-      RETRY.run(attempt);
+      Retry.FOR_A_MINUTE.run(attempt);
     } catch (IOException | InterruptedException e) {
       throw new ImportException("%s: %s".formatted(node.reached(), NodeUrl.reason(e)));
     }

@@ -10,6 +10,7 @@ import dev.memdi.api.admin.AdminCommand.ChangeUser.Expected;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeUrl;
+import dev.memdi.cli.client.Retry;
 import dev.memdi.cli.migration.SettingsPlan.Live;
 import dev.memdi.cli.security.ClusterUsers;
 import java.io.IOException;
@@ -34,11 +35,7 @@ final class SettingsApplier {
   private final Consumer<String> out;
   private final Map<String, UsersJson.Entry> existing = new HashMap<>();
 
-  private interface Work {
-    void run() throws IOException;
-  }
-
-  private record Step(String name, Work work) {}
+  private record Step(String name, Retry.Attempt work) {}
 
   SettingsApplier(
       SettingsPlan plan, List<RuledCommand> table, NodeClient node, Consumer<String> out) {

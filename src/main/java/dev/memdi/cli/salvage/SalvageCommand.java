@@ -42,9 +42,7 @@ import picocli.CommandLine.Parameters;
       "",
       "  memdi salvage /var/lib/memdi rescued.backup",
       "  memdi restore --create-keyspaces rescued.backup"
-    },
-    mixinStandardHelpOptions = true,
-    sortOptions = false)
+    })
 public final class SalvageCommand extends Subcommand {
   private final Survivors.Opener opener;
 

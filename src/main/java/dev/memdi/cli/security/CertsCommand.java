@@ -25,9 +25,7 @@ import picocli.CommandLine.Option;
       "The first run in a directory creates the CA: ca.crt and ca.key. Later runs add"
           + " certificates of the same CA. Anyone with ca.key can create nodes and users: keep"
           + " it off the nodes."
-    },
-    mixinStandardHelpOptions = true,
-    sortOptions = false)
+    })
 public final class CertsCommand extends Subcommand {
   private static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._@-]{0,63}");
   private static final String CA = "ca";

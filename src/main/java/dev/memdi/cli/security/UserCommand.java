@@ -47,14 +47,9 @@ import picocli.CommandLine.TypeConversionException;
           + " memdi.access.file read it again within two seconds. Comments in the file stay."
     })
 public final class UserCommand extends CommandGroup {
-  /** Changes or reads the file. */
-  private interface Work {
-    void run(UserFileEditor editor) throws IOException;
-  }
-
-  /** Changes or reads the cluster's users. */
-  private interface ClusterWork {
-    void run(ClusterUsers users) throws IOException;
+  /** Uses the file, the cluster's users, or the hash of a new secret. */
+  private interface Work<T> {
+    void run(T with) throws IOException;
   }
 
   @Option(
@@ -196,18 +191,13 @@ public final class UserCommand extends CommandGroup {
     }
   }
 
-  /** Stores the hash of a secret. */
-  private interface Storing {
-    void store(String secret) throws IOException;
-  }
-
   /** Asks for a password, or prints a generated secret once it is stored. */
-  private void newSecret(boolean password, Storing storing) throws IOException {
+  private void newSecret(boolean password, Work<String> storing) throws IOException {
     if (password) {
-      storing.store(Secrets.storedPassword(NewPassword.ask(spec.commandLine().getErr())));
+      storing.run(Secrets.storedPassword(NewPassword.ask(spec.commandLine().getErr())));
     } else {
       String secret = Secrets.generate();
-      storing.store(Secrets.storedGenerated(secret));
+      storing.run(Secrets.storedGenerated(secret));
       spec.commandLine().getOut().println(secret);
     }
   }
@@ -309,13 +299,14 @@ public final class UserCommand extends CommandGroup {
       return inCluster(
           at,
           users -> {
-            Storing rule = text -> report(users.change(name, List.of(text), Expected.EXISTING));
+            Work<String> rule =
+                text -> report(users.change(name, List.of(text), Expected.EXISTING));
             if (keepNewest) {
-              rule.store("keepnewest");
+              rule.run("keepnewest");
             } else if (stdin) {
-              rule.store("#" + Secrets.stored(NewPassword.given()));
+              rule.run("#" + Secrets.stored(NewPassword.given()));
             } else {
-              newSecret(password, stored -> rule.store("#" + stored));
+              newSecret(password, stored -> rule.run("#" + stored));
             }
           });
     }
@@ -369,7 +360,7 @@ public final class UserCommand extends CommandGroup {
         && (at.isInEnvironment() || ClusterUsers.areAt(local));
   }
 
-  private int inCluster(NodesOption at, ClusterWork work) {
+  private int inCluster(NodesOption at, Work<ClusterUsers> work) {
     if (givenFile.isPresent()) {
       throw new ParameterException(
           spec.commandLine(), "--at and rules are for the users of a cluster: leave out --file");
@@ -395,7 +386,7 @@ public final class UserCommand extends CommandGroup {
     err.flush();
   }
 
-  private int change(Work work) {
+  private int change(Work<UserFileEditor> work) {
     file = givenFile.orElse(file);
     PrintWriter err = spec.commandLine().getErr();
     try {

@@ -35,7 +35,6 @@ final class IdleHeap {
   IdleHeap(Heap heap) {
     this.heap = heap;
     this.before = heap.youngCollections();
-    this.collectionsAtRelease = 0;
   }
 
   /** Checks whether the process is idle. Call it at regular intervals, on one thread. */

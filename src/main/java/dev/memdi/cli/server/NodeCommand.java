@@ -35,9 +35,7 @@ import picocli.CommandLine.Option;
       "",
       "A node on a machine of its own that finds the others through a registry:",
       "  memdi node --registry 10.0.0.9:3100 --config memdi.conf"
-    },
-    mixinStandardHelpOptions = true,
-    sortOptions = false)
+    })
 public final class NodeCommand extends Subcommand {
   /** Starts a node, and returns when it serves. The node's threads keep the process alive. */
   public interface Start {
@@ -247,25 +245,12 @@ public final class NodeCommand extends Subcommand {
   private Config read(Optional<Config> file) {
     NodeOptions flags = new NodeOptions();
     name.ifPresent(n -> flags.with(NAME, n, "--name"));
-    http.ifPresent(text -> flags.address("memdi.node.http", text, "--http", spec));
-    resp.ifPresent(text -> {
-      flags.address("memdi.node.resp", text, "--resp", spec);
-      flags.with("memdi.node.resp.enabled", true, "--resp");
-    });
-    sentinel.ifPresent(text -> {
-      flags.address("memdi.node.sentinel", text, "--sentinel", spec);
-      flags.with("memdi.node.sentinel.enabled", true, "--sentinel");
-      flags.with("memdi.node.resp.enabled", true, "--sentinel");
-    });
-    respReplica.ifPresent(text -> {
-      flags.address("memdi.node.resp-replica", text, "--resp-replica", spec);
-      flags.with("memdi.node.resp-replica.enabled", true, "--resp-replica");
-      flags.with("memdi.node.resp.enabled", true, "--resp-replica");
-    });
-    grpc.ifPresent(text -> {
-      flags.address("memdi.node.grpc", text, "--grpc", spec);
-      flags.with("memdi.node.grpc.enabled", true, "--grpc");
-    });
+    http.ifPresent(text -> listen(flags, "http", text, List.of()));
+    resp.ifPresent(text -> listen(flags, "resp", text, List.of("resp")));
+    sentinel.ifPresent(text -> listen(flags, "sentinel", text, List.of("sentinel", "resp")));
+    respReplica.ifPresent(
+        text -> listen(flags, "resp-replica", text, List.of("resp-replica", "resp")));
+    grpc.ifPresent(text -> listen(flags, "grpc", text, List.of("grpc")));
     cluster.ifPresent(text -> flags.address("memdi.cluster", text, "--cluster", spec));
     if (!seeds.isEmpty()) {
       flags.with("memdi.cluster.seeds", seeds, "--seeds");
@@ -294,6 +279,12 @@ public final class NodeCommand extends Subcommand {
     }
     Config onDisk = flags.with(DATA, "data/" + name(located), "the default").read(file);
     return usesDirectory(onDisk) ? onDisk : located;
+  }
+
+  /** Applies the option that has a listener's name, and enables the listeners that it needs. */
+  private void listen(NodeOptions flags, String listener, String address, List<String> enabled) {
+    flags.address("memdi.node." + listener, address, "--" + listener, spec);
+    enabled.forEach(it -> flags.with("memdi.node." + it + ".enabled", true, "--" + listener));
   }
 
   /** False if all data is in memory by choice, or in a database. */

@@ -7,10 +7,10 @@ import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValueFactory;
 import dev.memdi.api.Durability;
 import dev.memdi.config.MisplacedKeys;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
@@ -132,17 +132,12 @@ public final class NodeOptions {
   public static final class DurabilityWord implements ITypeConverter<Durability> {
     @Override
     public Durability convert(String word) {
-      return Stream.of(Durability.values())
-          .filter(durability -> of(durability).equals(word))
-          .findFirst()
-          .orElseThrow(() ->
-              new TypeConversionException(
-                  "'%s' is not %s"
-                      .formatted(
-                          word,
-                          Stream.of(Durability.values())
-                              .map(DurabilityWord::of)
-                              .collect(Collectors.joining(" or ")))));
+      List<String> words = Stream.of(Durability.values()).map(DurabilityWord::of).toList();
+      if (!words.contains(word)) {
+        throw new TypeConversionException(
+            "'%s' is not %s".formatted(word, String.join(" or ", words)));
+      }
+      return Durability.valueOf(word.toUpperCase(Locale.ROOT));
     }
 
     public static String of(Durability durability) {

@@ -23,9 +23,7 @@ import picocli.CommandLine.Option;
       "Three nodes on three machines that know nothing but the registry on a fourth:",
       "  memdi registry --http :3100",
       "  memdi node --registry 10.0.0.9:3100"
-    },
-    mixinStandardHelpOptions = true,
-    sortOptions = false)
+    })
 public final class RegistryCommand extends Subcommand {
   private static final String NAME = "memdi.node.name";
 

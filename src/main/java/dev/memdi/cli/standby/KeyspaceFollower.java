@@ -27,7 +27,6 @@ import dev.memdi.recovery.standby.KeyspaceView;
 import dev.memdi.recovery.standby.StandbyWrites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -80,15 +79,10 @@ final class KeyspaceFollower implements AutoCloseable {
         || marker.state() != Marker.State.AT_POINT
         || marker.segment() != point.segment()) {
       write(reached);
-      context
-          .log()
-          .printEachMinute(
-              name,
-              "%s: at the point of %s, %.1f s after it"
-                  .formatted(
-                      name,
-                      ArchiverLog.time(point.millis()),
-                      (System.currentTimeMillis() - point.millis()) / 1e3));
+      double lag = (System.currentTimeMillis() - point.millis()) / 1e3;
+      String time = ArchiverLog.time(point.millis());
+      String line = "%s: at the point of %s, %.1f s after it".formatted(name, time, lag);
+      context.log().printEachMinute(name, line);
     }
     caughtUpAt = stop == PointFollower.Stop.END ? askedAt : Math.max(caughtUpAt, point.millis());
     return stop == PointFollower.Stop.MORE;
@@ -110,11 +104,7 @@ final class KeyspaceFollower implements AutoCloseable {
     long listed = archive.lastPointUntil(Long.MAX_VALUE).map(it -> it.point().segment()).orElse(0L);
     if (listed > (source == null ? 0 : source.point().segment())) {
       close();
-      var workspace =
-          new PointReplay.Workspace(
-              context.scratch(),
-              Runtime.getRuntime().maxMemory(),
-              doing -> context.progress().update(name + ": " + doing));
+      var workspace = PointReplay.Workspace.of(context.scratch(), name, context.progress()::update);
       source = PointFollower.open(archive, workspace).orElse(null);
       return source == null ? stop : source.advance();
     }
@@ -136,15 +126,7 @@ final class KeyspaceFollower implements AutoCloseable {
             false, "another memdi standby has taken over. Run only one");
       }
       Marker known = isOfSource ? found : Marker.NONE;
-      marker =
-          new Marker(
-              Marker.State.AT_POINT,
-              context.run(),
-              context.cluster(),
-              known.segment(),
-              known.millis(),
-              known.revision(),
-              false);
+      marker = atPoint(known.segment(), known.millis(), known.revision(), false);
       writer = own;
     }
     if (marker.state() != Marker.State.CHANGING) {
@@ -161,8 +143,8 @@ final class KeyspaceFollower implements AutoCloseable {
       SortedMap<String, String> settings = new TreeMap<>(reached.settings());
       settings.keySet().removeAll(List.of("bytes", "keys", "writes-per-second"));
       var keyspace = new Part.Keyspace(name, reached.shards().size(), settings);
-      KeyspaceList.create(context.node(), keyspace, new Retry(Duration.ofMinutes(1)));
-      KeyspaceGrowth.await(context.node(), name, context.log()::print);
+      KeyspaceList.create(context.node(), keyspace, Retry.FOR_A_MINUTE);
+      KeyspaceGrowth.await(context.node(), name, context::print);
       Marker found = Marker.of(Marker.writer(RemoteKeyspace.find(context.node(), name)));
       if (found.cluster().equals(context.cluster()) && found.millis() > point.millis()) {
         throw new IOException(
@@ -183,17 +165,14 @@ final class KeyspaceFollower implements AutoCloseable {
     }
     long revision = reached.shards().stream().mapToLong(ShardReplay::appliedIndex).max().orElse(0);
     boolean isFrozen = reached.shards().stream().allMatch(ShardReplay::isFrozen);
-    marker =
-        new Marker(
-            Marker.State.AT_POINT,
-            context.run(),
-            context.cluster(),
-            point.segment(),
-            point.millis(),
-            revision,
-            isFrozen);
+    marker = atPoint(point.segment(), point.millis(), revision, isFrozen);
     marker.write(own);
     isWriting = false;
+  }
+
+  private Marker atPoint(long segment, long millis, long revision, boolean frozen) {
+    return new Marker(
+        Marker.State.AT_POINT, context.run(), context.cluster(), segment, millis, revision, frozen);
   }
 
   private static KeyspaceView view(PointFollower reached) {
@@ -273,7 +252,7 @@ final class KeyspaceFollower implements AutoCloseable {
       own.flush();
       if (own.runRepeatable(IndexCommand.step(command)) instanceof ReplyValue.Failure(String line)
           && !line.contains(IndexCommand.UNKNOWN_INDEX)) {
-        context.log().print("warning: %s: a search index is left out: %s".formatted(name, line));
+        context.print("warning: %s: a search index is left out: %s".formatted(name, line));
       }
     }
 

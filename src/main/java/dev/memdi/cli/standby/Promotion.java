@@ -13,7 +13,6 @@ import dev.memdi.cli.migration.ImportWriter;
 import dev.memdi.cli.migration.RemoteKeyspace;
 import dev.memdi.recovery.archive.PointFollower;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -78,35 +77,30 @@ final class Promotion {
       } while (!closeMarkers());
     }
     context.applySetup(true);
-    Retry retry = new Retry(Duration.ofMinutes(1));
     for (var each : writers.entrySet()) {
       Marker marker = Marker.of(each.getValue());
       long floor = Math.max(marker.revision(), Revision.floorAt(marker.millis()).index());
       String query =
           ClusterCommand.query(Map.of("keyspace", each.getKey(), "above", Long.toString(floor)));
-      retry.run(() -> context.node().send(Endpoint.RAISE_REVISIONS.with(query)));
-      context
-          .log()
-          .print(
-              "%s: at the point of %s%s"
-                  .formatted(
-                      each.getKey(),
-                      ArchiverLog.time(marker.millis()),
-                      marker.frozen() ? ", with every write" : "; any later writes are lost"));
+      Retry.FOR_A_MINUTE.run(() -> context.node().send(Endpoint.RAISE_REVISIONS.with(query)));
+      context.print(
+          "%s: at the point of %s%s"
+              .formatted(
+                  each.getKey(),
+                  ArchiverLog.time(marker.millis()),
+                  marker.frozen() ? ", with every write" : "; any later writes are lost"));
     }
     for (String name : finished.keySet()) {
       if (!writers.containsKey(name)) {
-        context.log().print("warning: the archive has no point of keyspace " + name);
+        context.print("warning: the archive has no point of keyspace " + name);
       }
     }
     context.setStandby(false);
     context.node().writeAsStandby(false);
     context.unmark();
-    context
-        .log()
-        .print(
-            context.node().reached()
-                + " is promoted, and takes writes. Give it an archive with a new target");
+    context.print(
+        context.node().reached()
+            + " is promoted, and takes writes. Give it an archive with a new target");
   }
 
   /** The source may have taken writes since an earlier promotion was interrupted. */
@@ -143,7 +137,7 @@ final class Promotion {
                 .formatted(String.join(", ", open)));
       } else if (!behind.isEmpty()
           && now > Math.min(changedAt + SILENCE_MILLIS, begun + PATIENCE_MILLIS)) {
-        context.log().print("no running memdi standby writes the last point, so this command does");
+        context.print("no running memdi standby writes the last point, so this command does");
         if (standby.follow(behind::contains)) {
           readMarkers();
           behind.forEach(name -> finished.put(name, markerOf(name).millis()));

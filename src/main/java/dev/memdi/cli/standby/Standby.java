@@ -166,10 +166,8 @@ final class Standby implements AutoCloseable {
         BackupDownload.Options.of(
             _ -> true, (name, key) -> differing.getOrDefault(name, _ -> true).test(key));
     long keys = BackupDownload.run(context.node(), options, file, context.progress()).keys();
-    context
-        .log()
-        .print(
-            "%s has the %s that only this cluster had".formatted(file, ProgressPrinter.keys(keys)));
+    context.print(
+        "%s has the %s that only this cluster had".formatted(file, ProgressPrinter.keys(keys)));
   }
 
   private static boolean isFollowed(KeyspaceArchive archive) throws IOException {
@@ -248,30 +246,18 @@ final class Standby implements AutoCloseable {
     String name = archive.keyspace();
     long last = archive.lastMillis();
     if (isFollowed(archive) || last == 0) {
-      var settings = archive.lastHead(Long.MAX_VALUE).map(SegmentHead::settings);
-      followerOf(name)
-          .listed(
-              archive,
-              present
-                  .map(KeyspaceList::settings)
-                  .or(() -> settings)
-                  .filter(KeyspaceList::evicts)
-                  .isPresent());
+      var archived = archive.lastHead(Long.MAX_VALUE).map(SegmentHead::settings);
+      var settings = present.map(KeyspaceList::settings).or(() -> archived);
+      followerOf(name).listed(archive, settings.filter(KeyspaceList::evicts).isPresent());
       return;
     }
     Optional.ofNullable(followers.remove(name)).ifPresent(KeyspaceFollower::close);
     if (archive.droppedSince(last).isPresent()) {
       if (present.isPresent()) {
-        var drop =
-            new SetupChanges.Change(
-                "the drop of keyspace " + name,
-                false,
-                true,
-                () -> context.node().send(Endpoint.DROP_KEYSPACE.at(name).with("?timeout=15s")));
-        context
-            .log()
-            .print(
-                drop.apply().map("warning: left out: "::concat).orElse("followed: " + drop.name()));
+        var drop = Endpoint.DROP_KEYSPACE.at(name).with("?timeout=15s");
+        Retry.Attempt request = () -> context.node().send(drop);
+        context.follow(
+            new SetupChanges.Change("the drop of keyspace " + name, false, true, request));
       }
     } else if (copied.getOrDefault(name, 0L) != last) {
       ofDefault.claim(); // so that no promotion takes half of the copy
@@ -295,12 +281,12 @@ final class Standby implements AutoCloseable {
       var keys =
           new RestoredKeys(
               context.node(),
-              new Retry(Duration.ofMinutes(1)),
+              Retry.FOR_A_MINUTE,
               new Part.Keyspace(name, present.get().shards(), KeyspaceList.settings(present.get())),
               false,
               RestoredTtls.RESTARTED,
               (key, why) ->
-                  context.log().print("warning: %s: key '%s' stays: %s".formatted(name, key, why)));
+                  context.print("warning: %s: key '%s' stays: %s".formatted(name, key, why)));
       var ended =
           gone.stream()
               .map(key ->
@@ -311,7 +297,7 @@ final class Standby implements AutoCloseable {
     }
     ClusterRestore.overwrite(context.node(), file, name, context.progress());
     Files.delete(file);
-    context.log().print("%s: at the copy of %s".formatted(name, ArchiverLog.time(copy.millis())));
+    context.print("%s: at the copy of %s".formatted(name, ArchiverLog.time(copy.millis())));
   }
 
   String metrics() {

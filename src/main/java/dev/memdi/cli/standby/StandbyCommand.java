@@ -9,8 +9,7 @@ import dev.memdi.cli.client.ClusterTls;
 import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeUrl;
-import dev.memdi.cli.client.NodesOption;
-import dev.memdi.cli.client.Subcommand;
+import dev.memdi.cli.client.RemoteCommand;
 import dev.memdi.cli.migration.ImportException;
 import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.ProgressPrinter;
@@ -28,7 +27,6 @@ import java.util.Optional;
 import java.util.UUID;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -56,14 +54,10 @@ import picocli.CommandLine.Parameters;
       "  memdi standby s3://bucket/shop --at http://far:3001",
       "  memdi standby s3://bucket/shop --at http://far:3001 --promote --accept-loss"
     },
-    abbreviateSynopsis = true,
-    mixinStandardHelpOptions = true,
-    sortOptions = false)
-public final class StandbyCommand extends Subcommand {
+    abbreviateSynopsis = true)
+public final class StandbyCommand extends RemoteCommand {
   private static final long POLL_MILLIS = 200;
   private static final long RETRY_MILLIS = 1_000;
-
-  @Mixin private NodesOption at = new NodesOption();
 
   @Option(
       names = "--promote",
@@ -157,11 +151,8 @@ public final class StandbyCommand extends Subcommand {
     try (Standby standby = new Standby(context);
         var _ = address.isEmpty() ? null : ArchiveMetrics.serve(address.get(), standby::metrics)) {
       standby.begin(replace);
-      context
-          .log()
-          .print(
-              "%s is a standby of %s"
-                  .formatted(context.node().reached(), context.store().locate("")));
+      context.print(
+          "%s is a standby of %s".formatted(context.node().reached(), context.store().locate("")));
       while (true) {
         Thread.sleep(standby.follow(_ -> true) ? POLL_MILLIS : RETRY_MILLIS);
       }

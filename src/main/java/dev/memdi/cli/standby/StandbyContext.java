@@ -15,7 +15,6 @@ import dev.memdi.recovery.archive.ArchivedSetups;
 import dev.memdi.recovery.archive.store.ArchiveStore;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +49,10 @@ record StandbyContext(
     }
   }
 
+  void print(String line) {
+    log.print(line);
+  }
+
   EndedException promoted() {
     return new EndedException(
         true, node.reached() + " is promoted, and follows no archive any more");
@@ -67,8 +70,8 @@ record StandbyContext(
   }
 
   void setStandby(boolean isOne) throws IOException, InterruptedException {
-    new Retry(Duration.ofMinutes(1))
-        .run(() -> SetupChanges.set(node, LiveSettings.STANDBY, Optional.of(isOne ? "yes" : "no")));
+    Retry.FOR_A_MINUTE.run(
+        () -> SetupChanges.set(node, LiveSettings.STANDBY, Optional.of(isOne ? "yes" : "no")));
   }
 
   void requireClosed(SetupJson wanted, SetupJson present) {
@@ -99,12 +102,15 @@ record StandbyContext(
     changes.addAll(all.ofSettings());
     changes.addAll(all.ofQuotas());
     for (SetupChanges.Change change : changes) {
-      log.print(
-          change.apply().map("warning: left out: "::concat).orElse("followed: " + change.name()));
+      follow(change);
     }
     if (wanted.closed() && wanted.users().isEmpty()) {
-      log.print("warning: the archive has no users, since its archiver is no admin");
+      print("warning: the archive has no users, since its archiver is no admin");
     }
+  }
+
+  void follow(SetupChanges.Change change) throws IOException, InterruptedException {
+    print(change.apply().map("warning: left out: "::concat).orElse("followed: " + change.name()));
   }
 
   /** Empties the markers, which an interrupted promotion may have left. */
