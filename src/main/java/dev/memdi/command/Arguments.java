@@ -79,6 +79,37 @@ public final class Arguments {
     throw error.get();
   }
 
+  /** Whether an argument is the first of two options. Any third one is a syntax error. */
+  public boolean either(int at, String first, String second) {
+    String option = option(at);
+    if (!option.equals(first) && !option.equals(second)) {
+      throw CommandException.syntax();
+    }
+    return option.equals(first);
+  }
+
+  /** Whether there is an argument at that position. It must be this option, and the last one. */
+  public boolean endsWith(int at, String option) {
+    if (size() > at + 1 || (size() > at && !option(at).equals(option))) {
+      throw CommandException.syntax();
+    }
+    return size() > at;
+  }
+
+  /** An argument at that position is a syntax error. */
+  public void expectEnd(int at) {
+    if (size() > at) {
+      throw CommandException.syntax();
+    }
+  }
+
+  /** Like {@link #expectEnd}, but with the error for a wrong number of arguments. */
+  public void requireAtMost(int count) {
+    if (size() > count) {
+      throw CommandException.arity(command);
+    }
+  }
+
   /** Returns {@code option}. It may be repeated, but excludes an earlier one of its kind. */
   public static String exclusive(String option, String earlier) {
     if (!earlier.isEmpty() && !earlier.equals(option)) {
@@ -134,6 +165,15 @@ public final class Arguments {
     boolean isInteger = Numbers.isInteger(argument(at));
     long number = isInteger ? Numbers.parse(argument(at)) : 0;
     if (!isInteger || number < min || number > max) {
+      throw new CommandException(error);
+    }
+    return number;
+  }
+
+  /** An integer. Only one below {@code min} throws that error. */
+  public long atLeast(int at, long min, String error) {
+    long number = integer(at);
+    if (number < min) {
       throw new CommandException(error);
     }
     return number;
@@ -222,6 +262,16 @@ public final class Arguments {
       same = (letter >= 'A' && letter <= 'Z' ? letter + ('a' - 'A') : letter) == word.charAt(i);
     }
     return same;
+  }
+
+  /** Whether any argument from {@code from} on {@link #is} that word. */
+  public static boolean has(List<Bytes> arguments, int from, String word) {
+    for (int at = from; at < arguments.size(); at++) {
+      if (is(arguments.get(at), word)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Decodes each byte as one character. */

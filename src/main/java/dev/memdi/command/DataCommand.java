@@ -97,6 +97,10 @@ public record DataCommand(
     return new DataCommand(name, arity, action, summary, other, traits, waits);
   }
 
+  public DataCommand with(Action other) {
+    return new DataCommand(name, arity, other, summary, keys, traits, waits);
+  }
+
   public DataCommand with(Trait trait) {
     Set<Trait> more = EnumSet.of(trait);
     more.addAll(traits);

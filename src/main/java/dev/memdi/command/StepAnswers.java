@@ -104,11 +104,8 @@ public final class StepAnswers {
 
   /** Whether the step failed because its key does not exist. */
   public boolean keyWasMissing(int step) {
-    return refusal(step)
-        .filter(refusal ->
-            refusal instanceof Refusal.ConditionFailed failed
-                && failed.revision().equals(Revision.NONE))
-        .isPresent();
+    return outcome(step) instanceof Outcome.Refused(Refusal.ConditionFailed failed)
+        && failed.revision().equals(Revision.NONE);
   }
 
   /**

@@ -112,31 +112,23 @@ public final class JsonPath {
 
   /** All matches, in the order of RFC 9535, within the budget of the root. */
   public List<JsonValue> find(JsonValue root) {
-    List<JsonValue> found = new ArrayList<>();
-    visit(
-        segments,
-        0,
-        root,
-        root,
-        match -> {
-          root.budget().hold(DocumentBudget.ITEM_BYTES);
-          return found.add(match);
-        });
-    return found;
+    return find(segments, root, root, 0);
   }
 
   /** All values of an operand. Most have one, whose memory is free again at once. */
   static List<JsonValue> findAll(List<Segment> segments, JsonValue from, JsonValue root) {
+    return find(segments, from, root, FEW_VALUES);
+  }
+
+  private static List<JsonValue> find(
+      List<Segment> segments, JsonValue from, JsonValue root, int uncounted) {
     List<JsonValue> found = new ArrayList<>(1);
-    visit(
-        segments,
-        0,
-        from,
-        root,
+    Predicate<JsonValue> keep =
         match -> {
-          root.budget().hold(found.size() < FEW_VALUES ? 0 : DocumentBudget.ITEM_BYTES);
+          root.budget().hold(found.size() < uncounted ? 0 : DocumentBudget.ITEM_BYTES);
           return found.add(match);
-        });
+        };
+    visit(segments, 0, from, root, keep);
     return found;
   }
 

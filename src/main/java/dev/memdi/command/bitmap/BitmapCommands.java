@@ -58,16 +58,11 @@ public final class BitmapCommands {
   private record Range(long start, long end, int unit) {
     /** Parses the arguments from a position on, which may end early. */
     static Range of(Arguments in, int at) {
-      if (in.size() > at + 3) {
-        throw CommandException.syntax();
-      }
+      in.expectEnd(at + 3);
       long start = in.size() > at ? in.integer(at) : 0;
       long end = in.size() > at + 1 ? in.integer(at + 1) : -1;
-      return switch (in.size() > at + 2 ? in.option(at + 2) : "BYTE") {
-        case "BYTE" -> new Range(start, end, Byte.SIZE);
-        case "BIT" -> new Range(start, end, 1);
-        default -> throw CommandException.syntax();
-      };
+      boolean isInBits = in.size() > at + 2 && in.either(at + 2, "BIT", "BYTE");
+      return new Range(start, end, isInBits ? 1 : Byte.SIZE);
     }
 
     long from(Bitmap bitmap) {

@@ -74,27 +74,16 @@ public final class BloomCommands {
   private BloomCommands() {}
 
   public static List<DataCommand> rows() {
-    return Stream.of(
-            write("bf.reserve", -4, BloomCommands::reserve, "Creates a Bloom filter")
-                .denyOom()
-                .fast(),
-            write("bf.add", 3, BloomCommands::add, "Adds an item to a Bloom filter").denyOom(),
-            write("bf.madd", -3, BloomCommands::addMany, "Adds items to a Bloom filter").denyOom(),
-            write(
-                    "bf.insert",
-                    -4,
-                    BloomCommands::insert,
-                    "Adds items, with options for a new filter")
-                .denyOom(),
-            read("bf.exists", 3, BloomCommands::exists, "Tests whether an item was probably added"),
-            read(
-                "bf.mexists",
-                -3,
-                BloomCommands::existMany,
-                "Tests whether items were probably added"),
-            read("bf.card", 2, BloomCommands::count, "Counts the items of a Bloom filter").fast(),
-            read("bf.info", -2, new Info(), "Returns details of a Bloom filter").fast())
-        .toList();
+    return List.of(
+        write("bf.reserve", -4, BloomCommands::reserve, "Creates a Bloom filter").denyOom().fast(),
+        write("bf.add", 3, BloomCommands::add, "Adds an item to a Bloom filter").denyOom(),
+        write("bf.madd", -3, BloomCommands::addMany, "Adds items to a Bloom filter").denyOom(),
+        write("bf.insert", -4, BloomCommands::insert, "Adds items, with options for a new filter")
+            .denyOom(),
+        read("bf.exists", 3, BloomCommands::exists, "Tests whether an item was probably added"),
+        read("bf.mexists", -3, BloomCommands::existMany, "Tests whether items were probably added"),
+        read("bf.card", 2, BloomCommands::count, "Counts the items of a Bloom filter").fast(),
+        read("bf.info", -2, new Info(), "Returns details of a Bloom filter").fast());
   }
 
   private static ReplyValue reserve(Arguments in, Keys keys) {
@@ -203,9 +192,7 @@ public final class BloomCommands {
   private static final class Info implements DataCommand.DiffersInResp3 {
     @Override
     public ReplyValue run(Arguments in, Keys keys) {
-      if (in.size() > 3) {
-        throw CommandException.arity(in.command());
-      }
+      in.requireAtMost(3);
       BloomHeader header = existing(in, keys).header();
       if (in.size() == 3) {
         return ReplyValue.array(InfoField.named(in.argument(2)).of(header));

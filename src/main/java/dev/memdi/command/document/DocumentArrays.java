@@ -59,7 +59,7 @@ final class DocumentArrays {
   }
 
   static ReplyValue pop(DocumentCall call) {
-    call.requireAtMost(4);
+    call.in.requireAtMost(4);
     long index = call.integer(3, -1);
     return call.change(
         call.path(2),
@@ -96,7 +96,7 @@ final class DocumentArrays {
 
   /** The end of the range is exclusive, and 0 stands for the end of the array. */
   static ReplyValue indexOf(DocumentCall call) {
-    call.requireAtMost(6);
+    call.in.requireAtMost(6);
     JsonValue wanted = call.json(3).value();
     long start = call.integer(4, 0);
     long stop = call.integer(5, 0);

@@ -89,12 +89,6 @@ final class DocumentCall {
     return at < in.size() ? in.integer(at) : otherwise;
   }
 
-  void requireAtMost(int arguments) {
-    if (in.size() > arguments) {
-      throw CommandException.arity(in.command());
-    }
-  }
-
   /** Replies for each match, with null for those of another kind. A legacy path has its first. */
   ReplyValue read(JsonPath path, JsonKind kind, Function<JsonValue, ReplyValue> reader) {
     JsonValue root = document(1).root();

@@ -102,7 +102,7 @@ final class DocumentReads {
   }
 
   static ReplyValue type(DocumentCall call) {
-    call.requireAtMost(3);
+    call.in.requireAtMost(3);
     JsonPath path = call.path(2);
     StoredDocument document = call.document(1);
     if (!document.exists()) {
@@ -146,7 +146,7 @@ final class DocumentReads {
   /** With a legacy path, Redis returns null for a missing key, and also for a missing object. */
   private static ReplyValue describe(
       DocumentCall call, JsonKind kind, Function<JsonValue, ReplyValue> reader) {
-    call.requireAtMost(3);
+    call.in.requireAtMost(3);
     JsonPath path = call.path(2);
     StoredDocument document = call.document(1);
     boolean isNull =

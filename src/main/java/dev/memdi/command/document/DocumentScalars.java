@@ -23,7 +23,7 @@ final class DocumentScalars {
   private DocumentScalars() {}
 
   static ReplyValue toggle(DocumentCall call) {
-    call.requireAtMost(3);
+    call.in.requireAtMost(3);
     JsonPath path = call.path(2);
     return call.change(
         path,
@@ -37,7 +37,7 @@ final class DocumentScalars {
   }
 
   static ReplyValue append(DocumentCall call) {
-    call.requireAtMost(4);
+    call.in.requireAtMost(4);
     JsonPath path = call.in.size() == 4 ? call.path(2) : JsonPath.ROOT;
     JsonValue suffix = call.value(call.in.size() - 1, JsonKind.STRING);
     Bytes literal = suffix.text();

@@ -22,9 +22,7 @@ final class DocumentWrites {
     String condition = call.in.size() > 4 ? call.in.option(4) : "";
     boolean mayCreate = !condition.equals("XX");
     boolean mayReplace = !condition.equals("NX");
-    if (call.in.size() > (mayCreate && mayReplace ? 4 : 5)) {
-      throw CommandException.syntax();
-    }
+    call.in.expectEnd(mayCreate && mayReplace ? 4 : 5);
     return setAt(call, 1, mayCreate, mayReplace, Cause.JSON_SET) ? ReplyValue.OK : ReplyValue.NULL;
   }
 
@@ -105,7 +103,7 @@ final class DocumentWrites {
   }
 
   static ReplyValue delete(DocumentCall call) {
-    call.requireAtMost(3);
+    call.in.requireAtMost(3);
     JsonPath path = call.path(2);
     StoredDocument document = call.document(1);
     if (!document.exists()) {
@@ -121,7 +119,7 @@ final class DocumentWrites {
   }
 
   static ReplyValue clear(DocumentCall call) {
-    call.requireAtMost(3);
+    call.in.requireAtMost(3);
     JsonPath path = call.path(2);
     StoredDocument document = call.document(1);
     int cleared = 0;

@@ -2,20 +2,16 @@ package dev.memdi.command.document;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
-import dev.memdi.api.Element;
 import dev.memdi.api.Key;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
 import dev.memdi.document.DocumentBudget;
-import dev.memdi.document.DocumentException;
 import dev.memdi.document.JsonSource;
 import dev.memdi.document.JsonValue;
 import dev.memdi.document.ParsedJson;
 import dev.memdi.document.TextEdits;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -41,39 +37,10 @@ public final class StoredDocument {
     this.edits = new TextEdits(budget);
   }
 
-  /** The compact text of a document that exists. */
-  public static Bytes text(Keys keys, Key key, CollectionView collection) {
-    return new StoredDocument(keys, key, collection, PieceLayout.STANDARD, new CommandBudget(keys))
-        .root()
-        .text();
-  }
-
-  /** The compact text of a document, from all its elements in any order. */
-  public static Bytes text(List<Element> elements) {
-    Map<Bytes, Bytes> named = new LinkedHashMap<>();
-    elements.forEach(element -> named.put(element.name(), element.value()));
-    return source(named::get, named::size, DocumentBudget.UNLIMITED).root().text();
-  }
-
   /** Reads a document on demand, from a lookup of its elements and their number. */
   public static JsonSource source(
       Function<Bytes, @Nullable Bytes> elements, LongSupplier count, DocumentBudget budget) {
     return new PieceTree(elements, count, budget);
-  }
-
-  /**
-   * Checks any JSON text, and makes it the content of a collection. The caller reports the change.
-   * Throws {@link CommandException}.
-   */
-  public static void store(Keys keys, Key key, CollectionView collection, Bytes json) {
-    CommandBudget budget = new CommandBudget(keys);
-    budget.allowFor(json.length());
-    try {
-      new StoredDocument(keys, key, collection, PieceLayout.STANDARD, budget)
-          .write(ParsedJson.of(json, budget));
-    } catch (DocumentException invalid) {
-      throw DocumentCall.errorOf(invalid);
-    }
   }
 
   boolean exists() {
@@ -122,7 +89,8 @@ public final class StoredDocument {
     collection.changed(cause);
   }
 
-  private void write(ParsedJson json) {
+  /** Like {@link #replace}, but the caller reports the change. */
+  void write(ParsedJson json) {
     Bytes compact = json.textAt(0);
     keys.checkLength(key, compact.length());
     withWriter(writer -> writer.store(compact));

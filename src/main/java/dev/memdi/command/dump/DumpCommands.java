@@ -77,15 +77,12 @@ public final class DumpCommands {
     if (!replaces && keys.exists(key)) {
       throw new CommandException("BUSYKEY Target key name already exists.");
     }
-    if (in.integer(2) < 0) {
-      throw new CommandException("ERR Invalid TTL value, must be >= 0");
-    }
+    boolean expires = in.atLeast(2, 0, "ERR Invalid TTL value, must be >= 0") > 0;
     Bytes payload = in.argument(3);
     if (!RdbReader.isIntact(payload)) {
       throw new CommandException("ERR DUMP payload version or checksum are wrong");
     }
     Ttl ttl = isAbsolute ? TtlUnit.MILLIS.until(in, 2) : TtlUnit.MILLIS.anyFromNow(in, 2);
-    boolean expires = in.integer(2) != 0;
     RestoredValue.restore(in, keys, payload, expires && !ttl.left().isPositive());
     if (expires) {
       Step retime = new Step.Retime(key, Optional.of(ttl.left()), Step.When.ALWAYS);

@@ -46,30 +46,19 @@ public final class GeoCommands {
                 "Stores the result of GEOSEARCH in a key; STOREDIST")
             .keys(KeySpec.at(1, KeySpec.Access.WRITE).then(KeySpec.at(2, KeySpec.Access.READ)))
             .denyOom(),
-        write(
-                "georadius",
-                -6,
-                GeoSearch.radius(false, true),
-                "Returns or stores the members around a point")
-            .keys(GeoSearch.radiusKeys(6))
-            .denyOom(),
-        write(
-                "georadiusbymember",
-                -5,
-                GeoSearch.radius(true, true),
-                "Returns or stores the members around a member")
-            .keys(GeoSearch.radiusKeys(5))
-            .denyOom(),
-        read(
-            "georadius_ro",
-            -6,
-            GeoSearch.radius(false, false),
-            "The same as GEORADIUS, without STORE"),
-        read(
-            "georadiusbymember_ro",
-            -5,
-            GeoSearch.radius(true, false),
-            "The same as GEORADIUSBYMEMBER, without STORE"));
+        radius("georadius", false, true, "Returns or stores the members around a point"),
+        radius("georadiusbymember", true, true, "Returns or stores the members around a member"),
+        radius("georadius_ro", false, false, "The same as GEORADIUS, without STORE"),
+        radius(
+            "georadiusbymember_ro", true, false, "The same as GEORADIUSBYMEMBER, without STORE"));
+  }
+
+  private static DataCommand radius(String name, boolean byMember, boolean stores, String summary) {
+    int options = byMember ? 5 : 6;
+    DataCommand.Action action = GeoSearch.radius(byMember, stores);
+    return stores
+        ? write(name, -options, action, summary).keys(GeoSearch.radiusKeys(options)).denyOom()
+        : read(name, -options, action, summary);
   }
 
   private static ReplyValue add(Arguments in, Keys keys) {
@@ -99,9 +88,7 @@ public final class GeoCommands {
   }
 
   private static ReplyValue distance(Arguments in, Keys keys) {
-    if (in.size() > 5) {
-      throw CommandException.syntax();
-    }
+    in.expectEnd(5);
     double unit = in.size() == 5 ? Distances.metersPerUnit(in, 4) : 1;
     SortedSetView set = new SortedSetView(keys, in.key(1));
     double first = set.score(in.argument(2));

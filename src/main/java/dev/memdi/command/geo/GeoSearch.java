@@ -150,10 +150,7 @@ final class GeoSearch {
       case "ASC" -> direction = 1;
       case "DESC" -> direction = -1;
       case "COUNT" -> {
-        count = in.integer(at + 1);
-        if (count <= 0) {
-          throw new CommandException("ERR COUNT must be > 0");
-        }
+        count = in.atLeast(at + 1, 1, "ERR COUNT must be > 0");
         return at + 2;
       }
       default -> throw CommandException.syntax();

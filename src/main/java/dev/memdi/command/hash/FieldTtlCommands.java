@@ -34,11 +34,10 @@ public final class FieldTtlCommands {
    * @param earliest the next moment of the shard, whose clock may be ahead of the command's
    */
   record Deadline(long at, long earliest, boolean isPast) {
+    static final Deadline PAST = new Deadline(0, 0, true);
+
     static Deadline parse(Arguments in, int position, Keys keys, long unit, boolean absolute) {
-      long given = in.integer(position);
-      if (given < 0) {
-        throw new CommandException("ERR invalid expire time, must be >= 0");
-      }
+      long given = in.atLeast(position, 0, "ERR invalid expire time, must be >= 0");
       if (given > (Piece.Field.LATEST - (absolute ? 0 : in.epochMillis())) / unit) {
         throw new CommandException("ERR invalid expire time in '" + in.command() + "' command");
       }
@@ -50,7 +49,8 @@ public final class FieldTtlCommands {
     /** The field must exist. A past deadline deletes it. */
     void apply(CollectionView hash, Bytes field) {
       if (isPast) {
-        delete(hash, field);
+        hash.setDeadline(field, NO_DEADLINE);
+        hash.part(0).remove(field);
       } else {
         hash.setDeadline(field, Math.max(at, earliest));
       }
@@ -137,11 +137,6 @@ public final class FieldTtlCommands {
       hash.changed(Cause.HPERSIST);
     }
     return ReplyValue.array(replies);
-  }
-
-  static void delete(CollectionView hash, Bytes field) {
-    hash.setDeadline(field, NO_DEADLINE);
-    hash.part(0).remove(field);
   }
 
   /** Returns whether the field had a TTL. */

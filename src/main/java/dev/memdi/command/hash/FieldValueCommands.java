@@ -12,7 +12,6 @@ import dev.memdi.command.Keys;
 import dev.memdi.command.hash.FieldTtlCommands.Deadline;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,51 +44,34 @@ final class FieldValueCommands {
 
   private static ReplyValue getAndDelete(Arguments in, Keys keys) {
     CollectionView hash = keys.collection(in.key(1), CollectionType.HASH);
-    return get(
-        hash,
-        FieldTtlCommands.fields(in),
-        Cause.HDEL,
-        field -> {
-          FieldTtlCommands.delete(hash, field);
-          return true;
-        });
+    return get(hash, FieldTtlCommands.fields(in), Deadline.PAST, false);
   }
 
   private static ReplyValue getAndExpire(Arguments in, Keys keys) {
     CollectionView hash = keys.collection(in.key(1), CollectionType.HASH);
     Options options = new Options(in, keys, false);
-    Deadline deadline = options.deadline;
-    if (deadline == null) {
-      return get(
-          hash,
-          options.items,
-          Cause.HPERSIST,
-          field -> options.hasTtlOption && FieldTtlCommands.removeTtl(hash, field));
-    }
-    return get(
-        hash,
-        options.items,
-        deadline.cause(),
-        field -> {
-          deadline.apply(hash, field);
-          return true;
-        });
+    return get(hash, options.items, options.deadline, options.hasTtlOption);
   }
 
-  /** Returns the values. {@code change} gets each field that exists, and tells if it changed it. */
+  /**
+   * Returns the values. Each field gets the deadline, or else loses its TTL with {@code persist}.
+   */
   private static ReplyValue get(
-      CollectionView hash, List<Bytes> fields, Cause cause, Predicate<Bytes> change) {
+      CollectionView hash, List<Bytes> fields, @Nullable Deadline deadline, boolean persist) {
     List<ReplyValue> values = new ArrayList<>(fields.size());
     boolean isChanged = false;
     for (Bytes field : fields) {
       Bytes value = hash.part(0).get(field);
       values.add(value == null ? ReplyValue.NULL : ReplyValue.bulk(value));
-      if (value != null && change.test(field)) {
+      if (value != null && deadline != null) {
+        deadline.apply(hash, field);
         isChanged = true;
+      } else if (value != null && persist) {
+        isChanged |= FieldTtlCommands.removeTtl(hash, field);
       }
     }
     if (isChanged) {
-      hash.changed(cause);
+      hash.changed(deadline == null ? Cause.HPERSIST : deadline.cause());
     }
     return ReplyValue.array(values);
   }

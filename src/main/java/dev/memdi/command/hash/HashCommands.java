@@ -16,18 +16,18 @@ import dev.memdi.command.Arguments;
 import dev.memdi.command.CollectionCall;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
-import dev.memdi.command.Planner;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.StepPlan;
 import dev.memdi.command.string.NumberCommands;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Commands on hashes, such as {@code HSET}. */
 public final class HashCommands {
+
+  private static final CollectionCall HASH = new CollectionCall(CollectionType.HASH);
 
   private HashCommands() {}
 
@@ -37,90 +37,59 @@ public final class HashCommands {
 
   private static List<DataCommand> planners() {
     return List.of(
-        write(
-                "hset",
-                -4,
-                onHash(hash -> hash.count(put(hash))),
-                "Sets fields of a hash; keeps its TTL")
+        write("hset", -4, in -> HASH.count(in, put(in)), "Sets fields of a hash; keeps its TTL")
             .denyOom()
             .fast(),
-        write("hmset", -4, onHash(HashCommands::hmset), "The old form of HSET").denyOom().fast(),
-        write(
-                "hsetnx",
-                4,
-                onHash(HashCommands::hsetnx),
-                "Sets a field of a hash if it does not exist")
+        write("hmset", -4, in -> HASH.edit(in, put(in), StepAnswers::ok), "The old form of HSET")
             .denyOom()
             .fast(),
-        update(
-                "hincrby",
-                4,
-                onHash(HashCommands::increase),
-                "Adds a number to an integer in a hash")
+        write("hsetnx", 4, HashCommands::hsetnx, "Sets a field of a hash if it does not exist")
+            .denyOom()
+            .fast(),
+        update("hincrby", 4, HashCommands::increase, "Adds a number to an integer in a hash")
             .denyOom()
             .fast(),
         update(
                 "hincrbyfloat",
                 4,
-                onHash(HashCommands::increaseDecimal),
+                HashCommands::increaseDecimal,
                 "Adds a number to a decimal number in a hash, as INCRBYFLOAT does")
             .denyOom()
             .fast(),
         write(
                 "hdel",
                 -3,
-                onHash(CollectionCall::remove),
+                HASH::remove,
                 "Deletes fields of a hash; the key goes with its last field")
             .fast(),
-        read(
-                "hget",
-                3,
-                onHash(hash -> hash.one(HashCommands::value)),
-                "Returns the value of a field")
-            .fast(),
-        read(
-                "hmget",
-                -3,
-                onHash(hash -> hash.each(HashCommands::value)),
-                "Returns the values of fields")
-            .fast(),
-        read(
-                "hexists",
-                3,
-                onHash(hash -> hash.one(CollectionCall::exists)),
-                "Returns whether a field exists")
+        read("hget", 3, HASH.one(HashCommands::value), "Returns the value of a field").fast(),
+        read("hmget", -3, HASH.each(HashCommands::value), "Returns the values of fields").fast(),
+        read("hexists", 3, HASH.one(CollectionCall::exists), "Returns whether a field exists")
             .fast(),
         read(
                 "hstrlen",
                 3,
-                onHash(hash -> hash.one(HashCommands::length)),
+                HASH.one(HashCommands::length),
                 "Returns the length of a field's value in bytes")
             .fast(),
-        read("hlen", 2, onHash(CollectionCall::size), "Returns the number of fields").fast(),
+        read("hlen", 2, HASH::size, "Returns the number of fields").fast(),
         read(
             "hgetall",
             2,
-            onHash(HashCommands::hgetall),
+            HashCommands::hgetall,
             "Returns all fields and values, in the order of the fields"),
-        read("hkeys", 2, onHash(hash -> all(hash, false)), "Returns all fields"),
-        read("hvals", 2, onHash(hash -> all(hash, true)), "Returns all values"));
+        read("hkeys", 2, in -> all(in, false), "Returns all fields"),
+        read("hvals", 2, in -> all(in, true), "Returns all values"));
   }
 
-  private static Planner onHash(Function<CollectionCall, StepPlan> action) {
-    return in -> action.apply(new CollectionCall(in, CollectionType.HASH));
+  private static StepPlan hsetnx(Arguments in) {
+    Element field = new Element(in.argument(2), in.argument(3));
+    return HASH.count(in, new ElementEdit.Put(List.of(field), false));
   }
 
-  private static StepPlan hmset(CollectionCall hash) {
-    return hash.edit(put(hash), StepAnswers::ok);
-  }
-
-  private static StepPlan hsetnx(CollectionCall hash) {
-    Element field = new Element(hash.in().argument(2), hash.in().argument(3));
-    return hash.count(new ElementEdit.Put(List.of(field), false));
-  }
-
-  private static StepPlan hgetall(CollectionCall hash) {
-    return hash.query(
+  private static StepPlan hgetall(Arguments in) {
+    return HASH.query(
+        in,
         new ElementQuery.All(true),
         answers -> ReplyValue.map(PackedList.bulks(answers.elements(0), true, true)));
   }
@@ -133,8 +102,7 @@ public final class HashCommands {
     return ReplyValue.integer(found.map(Bytes::length).orElse(0));
   }
 
-  private static ElementEdit put(CollectionCall hash) {
-    Arguments in = hash.in();
+  private static ElementEdit put(Arguments in) {
     if (in.size() % 2 != 0) {
       throw CommandException.arity(in.command());
     }
@@ -145,15 +113,17 @@ public final class HashCommands {
     return new ElementEdit.Put(List.of(fields), true);
   }
 
-  private static StepPlan all(CollectionCall hash, boolean values) {
-    return hash.query(
+  private static StepPlan all(Arguments in, boolean values) {
+    return HASH.query(
+        in,
         new ElementQuery.All(values),
         answers -> ReplyValue.array(PackedList.bulks(answers.elements(0), !values, values)));
   }
 
-  private static StepPlan increase(CollectionCall hash) {
-    return hash.edit(
-        new ElementEdit.Increase(hash.in().argument(2), hash.in().integer(3)),
+  private static StepPlan increase(Arguments in) {
+    return HASH.edit(
+        in,
+        new ElementEdit.Increase(in.argument(2), in.integer(3)),
         answers -> {
           if (answers.refusal(0).filter(Refusal.NotAnInteger.class::isInstance).isPresent()) {
             throw new CommandException("ERR hash value is not an integer");
@@ -162,11 +132,11 @@ public final class HashCommands {
         });
   }
 
-  private static StepPlan increaseDecimal(CollectionCall hash) {
-    BigDecimal delta =
-        NumberCommands.increment(hash.in().argument(3), "ERR value is NaN or Infinity");
-    return hash.edit(
-        new ElementEdit.IncreaseDecimal(hash.in().argument(2), delta),
+  private static StepPlan increaseDecimal(Arguments in) {
+    BigDecimal delta = NumberCommands.increment(in.argument(3), "ERR value is NaN or Infinity");
+    return HASH.edit(
+        in,
+        new ElementEdit.IncreaseDecimal(in.argument(2), delta),
         answers ->
             ReplyValue.bulk(
                 NumberCommands.decimalSum(

@@ -23,10 +23,7 @@ public final class RandomFieldCommand {
 
   private static ReplyValue run(Arguments in, Keys keys) {
     long count = in.size() > 2 ? in.negatable(2) : 1;
-    boolean withValues = in.size() == 4 && in.option(3).equals("WITHVALUES");
-    if (in.size() > 3 && !withValues) {
-      throw CommandException.syntax();
-    }
+    boolean withValues = in.endsWith(3, "WITHVALUES");
     if (withValues && Math.abs(count) > Long.MAX_VALUE / 2) {
       throw new CommandException("ERR value is out of range");
     }

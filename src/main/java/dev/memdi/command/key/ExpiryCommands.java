@@ -2,6 +2,8 @@ package dev.memdi.command.key;
 
 import static dev.memdi.command.Planner.read;
 import static dev.memdi.command.Planner.write;
+import static dev.memdi.command.key.TtlUnit.MILLIS;
+import static dev.memdi.command.key.TtlUnit.SECONDS;
 
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
@@ -9,6 +11,7 @@ import dev.memdi.api.Step;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
+import dev.memdi.command.Planner;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.StepPlan;
 import java.util.LinkedHashSet;
@@ -23,55 +26,25 @@ public final class ExpiryCommands {
 
   public static List<DataCommand> rows() {
     return List.of(
-        write(
-                "expire",
-                -3,
-                in -> retime(in, TtlUnit.SECONDS.anyFromNow(in, 2)),
-                "Sets the TTL of a key in seconds; NX, XX, GT, LT")
-            .fast(),
-        write(
-                "pexpire",
-                -3,
-                in -> retime(in, TtlUnit.MILLIS.anyFromNow(in, 2)),
-                "Sets the TTL of a key in milliseconds; NX, XX, GT, LT")
-            .fast(),
-        write(
-                "expireat",
-                -3,
-                in -> retime(in, TtlUnit.SECONDS.until(in, 2)),
-                "Sets when a key expires, as a Unix time in seconds; NX, XX, GT, LT")
-            .fast(),
-        write(
-                "pexpireat",
-                -3,
-                in -> retime(in, TtlUnit.MILLIS.until(in, 2)),
-                "Sets when a key expires, as a Unix time in milliseconds; NX, XX, GT, LT")
-            .fast(),
+        setter("expire", SECONDS, false, "the TTL of a key in seconds"),
+        setter("pexpire", MILLIS, false, "the TTL of a key in milliseconds"),
+        setter("expireat", SECONDS, true, "when a key expires, as a Unix time in seconds"),
+        setter("pexpireat", MILLIS, true, "when a key expires, as a Unix time in milliseconds"),
         write("persist", 2, ExpiryCommands::persist, "Removes the TTL of a key").fast(),
-        read(
-                "ttl",
-                2,
-                in -> ttl(in, TtlUnit.SECONDS, false),
-                "Returns the TTL of a key in seconds; -1: no TTL, -2: no such key")
-            .fast(),
-        read(
-                "pttl",
-                2,
-                in -> ttl(in, TtlUnit.MILLIS, false),
-                "Returns the TTL of a key in milliseconds; -1: no TTL, -2: no such key")
-            .fast(),
-        read(
-                "expiretime",
-                2,
-                in -> ttl(in, TtlUnit.SECONDS, true),
-                "Returns when a key expires, as a Unix time in seconds; -1: never, -2: no such key")
-            .fast(),
-        read(
-                "pexpiretime",
-                2,
-                in -> ttl(in, TtlUnit.MILLIS, true),
-                "Returns when a key expires, as a Unix time in milliseconds; -1: never, -2: no such key")
-            .fast());
+        getter("ttl", SECONDS, false, "the TTL of a key in seconds"),
+        getter("pttl", MILLIS, false, "the TTL of a key in milliseconds"),
+        getter("expiretime", SECONDS, true, "when a key expires, as a Unix time in seconds"),
+        getter("pexpiretime", MILLIS, true, "when a key expires, as a Unix time in milliseconds"));
+  }
+
+  private static DataCommand setter(String name, TtlUnit unit, boolean absolute, String what) {
+    Planner planner = in -> retime(in, absolute ? unit.until(in, 2) : unit.anyFromNow(in, 2));
+    return write(name, -3, planner, "Sets " + what + "; NX, XX, GT, LT").fast();
+  }
+
+  private static DataCommand getter(String name, TtlUnit unit, boolean absolute, String what) {
+    String codes = "; -1: " + (absolute ? "never" : "no TTL") + ", -2: no such key";
+    return read(name, 2, in -> ttl(in, unit, absolute), "Returns " + what + codes).fast();
   }
 
   private static StepPlan retime(Arguments in, Ttl ttl) {
@@ -105,10 +78,7 @@ public final class ExpiryCommands {
     if (options.contains("LT")) {
       return options.contains("XX") ? Step.When.SOME_EARLIER : Step.When.EARLIER;
     }
-    if (options.contains("NX")) {
-      return Step.When.NONE;
-    }
-    return Step.When.SOME;
+    return options.contains("NX") ? Step.When.NONE : Step.When.SOME;
   }
 
   private static StepPlan persist(Arguments in) {

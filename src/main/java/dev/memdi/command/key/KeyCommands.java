@@ -167,17 +167,12 @@ public final class KeyCommands {
   private static StepPlan copy(Arguments in) {
     int database = in.context().database();
     boolean replace = false;
-    int at = 3;
-    while (at < in.size()) {
-      switch (in.option(at)) {
+    for (int at = 3; at < in.size(); ) {
+      switch (in.option(at++)) {
         case "REPLACE" -> replace = true;
-        case "DB" -> {
-          at++;
-          database = in.database(at, "Copying to another database");
-        }
+        case "DB" -> database = in.database(at++, "Copying to another database");
         default -> throw CommandException.syntax();
       }
-      at++;
     }
     Key to = in.context().keyOf(database, in.argument(2));
     return transfer(in, new Step.Copy(in.key(1), to, false, replace));

@@ -1,7 +1,5 @@
 package dev.memdi.command.key;
 
-import static dev.memdi.command.Planner.read;
-
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.ReplyValue;
@@ -14,6 +12,7 @@ import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
 import dev.memdi.command.Numbers;
 import dev.memdi.command.PartReader;
+import dev.memdi.command.Planner;
 import dev.memdi.command.StepPlan;
 import dev.memdi.command.StringView;
 import java.util.List;
@@ -35,27 +34,26 @@ public final class ObjectCommands {
   private ObjectCommands() {}
 
   public static List<DataCommand> rows() {
+    Planner refcount = in -> ofKey(in, _ -> ReplyValue.integer(1));
     return List.of(
-        read(
-                "object|encoding",
-                3,
-                new PartReader(ObjectCommands::encoding, ObjectCommands::encodingInShard),
-                "Returns the name that Redis has for the encoding of this string, or of a large key of this type")
-            .keys(KeySpec.at(2, KeySpec.Access.READ)),
-        read(
-                "object|refcount",
-                3,
-                in -> ofKey(in, _ -> ReplyValue.integer(1)),
-                "Returns the reference count of a value, which is always 1")
-            .keys(KeySpec.at(2, KeySpec.Access.READ)),
-        use(
-            "object|idletime",
-            false,
-            "Returns the seconds since a key was used, unless the eviction policy is LFU"),
-        use(
-            "object|freq",
-            true,
-            "Returns the logarithmic access count of a key; needs an LFU eviction policy"));
+        row(
+            "encoding",
+            new PartReader(ObjectCommands::encoding, ObjectCommands::encodingInShard),
+            "the name that Redis has for the encoding of this string, or of a large key of this type"),
+        row("refcount", refcount, "the reference count of a value, which is always 1"),
+        row(
+            "idletime",
+            use(false),
+            "the seconds since a key was used, unless the eviction policy is LFU"),
+        row(
+            "freq",
+            use(true),
+            "the logarithmic access count of a key; needs an LFU eviction policy"));
+  }
+
+  private static DataCommand row(String name, DataCommand.Action action, String what) {
+    return DataCommand.read("object|" + name, 3, action, "Returns " + what)
+        .keys(KeySpec.at(2, KeySpec.Access.READ));
   }
 
   private static StepPlan encoding(Arguments in) {
@@ -88,16 +86,14 @@ public final class ObjectCommands {
     return ReplyValue.text(Numbers.integer(value).isPresent() ? "int" : "embstr");
   }
 
-  private static DataCommand use(String name, boolean frequency, String summary) {
-    DataCommand.AsksLeader action =
-        (in, keys) -> {
-          long use = keys.use(in.key(2), frequency);
-          if (use == Keys.NOT_RECORDED) {
-            throw new CommandException(frequency ? NO_FREQUENCY : NO_IDLE_TIME);
-          }
-          return use == Keys.NO_KEY ? ReplyValue.NULL : ReplyValue.integer(use);
-        };
-    return DataCommand.read(name, 3, action, summary).keys(KeySpec.at(2, KeySpec.Access.READ));
+  private static DataCommand.AsksLeader use(boolean frequency) {
+    return (in, keys) -> {
+      long use = keys.use(in.key(2), frequency);
+      if (use == Keys.NOT_RECORDED) {
+        throw new CommandException(frequency ? NO_FREQUENCY : NO_IDLE_TIME);
+      }
+      return use == Keys.NO_KEY ? ReplyValue.NULL : ReplyValue.integer(use);
+    };
   }
 
   /** Replies to the type of an existing key, or with null. */

@@ -152,10 +152,7 @@ public final class ListCommands {
   }
 
   private static ReplyValue insert(Arguments in, Keys keys) {
-    boolean before = in.option(2).equals("BEFORE");
-    if (!before && !in.option(2).equals("AFTER")) {
-      throw CommandException.syntax();
-    }
+    boolean before = in.either(2, "BEFORE", "AFTER");
     ListView list = new ListView(keys, in.key(1));
     List<Element> pivot = matches(keys, list, in.argument(3), false, 1);
     if (pivot.isEmpty()) {
@@ -201,14 +198,9 @@ public final class ListCommands {
         default -> throw CommandException.syntax();
       }
     }
+    ListView list = new ListView(keys, in.key(1));
     List<ReplyValue> found =
-        indexes(
-            keys,
-            new ListView(keys, in.key(1)),
-            in.argument(2),
-            rank,
-            count < 0 ? 1 : count,
-            reach);
+        indexes(keys, list, in.argument(2), rank, count < 0 ? 1 : count, reach);
     if (count >= 0) {
       return ReplyValue.array(found);
     }

@@ -9,7 +9,6 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.Arguments;
-import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
@@ -58,9 +57,7 @@ final class ListPopCommands {
   }
 
   private static ReplyValue pop(Arguments in, Keys keys, boolean left) {
-    if (in.size() > 3) {
-      throw CommandException.arity(in.command());
-    }
+    in.requireAtMost(3);
     if (in.size() == 2) {
       ListView list = new ListView(keys, in.key(1));
       return list.exists() ? popOne(list, left) : ReplyValue.NULL;
@@ -85,13 +82,11 @@ final class ListPopCommands {
     int first = waits ? 3 : 2;
     long lists = in.integer(first - 1, 1, Long.MAX_VALUE, "ERR numkeys should be greater than 0");
     int end = first + (int) Math.min(lists, in.size());
-    boolean left = isLeft(in, end);
+    boolean left = in.either(end, "LEFT", "RIGHT");
     boolean counts = in.size() > end + 1 && in.option(end + 1).equals("COUNT");
     long count =
         counts ? in.integer(end + 2, 1, Long.MAX_VALUE, "ERR count should be greater than 0") : 1;
-    if (in.size() > end + (counts ? 3 : 1)) {
-      throw CommandException.syntax();
-    }
+    in.expectEnd(end + (counts ? 3 : 1));
     long timeout = waits ? in.timeout(1) : 0;
     for (int at = first; at < end; at++) {
       ListView list = new ListView(keys, in.key(at));
@@ -103,8 +98,8 @@ final class ListPopCommands {
   }
 
   private static ReplyValue move(Arguments in, Keys keys, boolean namesEnds, boolean waits) {
-    boolean fromLeft = namesEnds && isLeft(in, 3);
-    boolean toLeft = !namesEnds || isLeft(in, 4);
+    boolean fromLeft = namesEnds && in.either(3, "LEFT", "RIGHT");
+    boolean toLeft = !namesEnds || in.either(4, "LEFT", "RIGHT");
     long timeout = waits ? in.timeout(in.size() - 1) : 0;
     ListView source = new ListView(keys, in.key(1));
     Bytes value = source.pop(fromLeft);
@@ -130,13 +125,5 @@ final class ListPopCommands {
       list.changed(left ? Cause.LPOP : Cause.RPOP);
     }
     return ListCommands.reply(values);
-  }
-
-  private static boolean isLeft(Arguments in, int at) {
-    return switch (in.option(at)) {
-      case "LEFT" -> true;
-      case "RIGHT" -> false;
-      default -> throw CommandException.syntax();
-    };
   }
 }

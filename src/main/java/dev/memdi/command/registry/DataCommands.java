@@ -86,9 +86,9 @@ public final class DataCommands {
     DataTypes.modules().forEach(it -> add(it.group(), it.category(), it.commands()));
     add("generic", "keyspace", ScanCommands.keyRows());
     add("server", "keyspace", ScanCommands.serverRows());
-    add("hash", "hash", ScanCommands.hashRows());
-    add("set", "set", ScanCommands.setRows());
-    add("sorted-set", "sortedset", ScanCommands.sortedSetRows());
+    add("hash", "hash", List.of(ScanCommands.HSCAN));
+    add("set", "set", List.of(ScanCommands.SSCAN));
+    add("sorted-set", "sortedset", List.of(ScanCommands.ZSCAN));
   }
 
   private DataCommands() {}
@@ -185,14 +185,11 @@ public final class DataCommands {
 
   /** The prefixes of the keys that a call may read besides those that it names. */
   public static List<Key> prefixes(CommandCall call) {
-    try {
-      return of(call.words()).action() instanceof DataCommand.ReadsByPattern action
-          ? action.prefixes(call.words()).stream()
-              .map(prefix -> Database.key(call.database(), prefix))
-              .toList()
-          : List.of();
-    } catch (CommandException unknown) {
-      return List.of();
-    }
+    DataCommand command = find(call.words());
+    return command != null && command.action() instanceof DataCommand.ReadsByPattern action
+        ? action.prefixes(call.words()).stream()
+            .map(prefix -> Database.key(call.database(), prefix))
+            .toList()
+        : List.of();
   }
 }

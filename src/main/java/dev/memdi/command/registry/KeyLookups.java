@@ -1,5 +1,6 @@
 package dev.memdi.command.registry;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Key;
 import dev.memdi.api.Step;
@@ -46,12 +47,16 @@ public final class KeyLookups {
     if (command == null) {
       return List.of();
     }
+    List<Bytes> words = call.words();
     return switch (command.name()) {
       case "memory|usage" -> List.of();
       case "getdel", "getex", "getset", "pfmerge" -> call.keys();
       case "xack", "xackdel", "xautoclaim", "xclaim", "xreadgroup" -> call.keys();
-      case "set" -> has(call, 3, "get") ? call.keys() : List.of();
-      case "bitfield" -> has(call, 2, "set") || has(call, 2, "incrby") ? List.of() : call.keys();
+      case "set" -> Arguments.has(words, 3, "get") ? call.keys() : List.of();
+      case "bitfield" ->
+          Arguments.has(words, 2, "set") || Arguments.has(words, 2, "incrby")
+              ? List.of()
+              : call.keys();
       case String _ when !command.has(DataCommand.Trait.WRITE) -> call.keys();
       case String _ when command.keys().isOneKey() -> List.of();
       default ->
@@ -60,14 +65,5 @@ public final class KeyLookups {
               .map(use -> call.key(use.position()))
               .toList();
     };
-  }
-
-  private static boolean has(CommandCall call, int from, String option) {
-    for (int at = from; at < call.words().size(); at++) {
-      if (Arguments.is(call.words().get(at), option)) {
-        return true;
-      }
-    }
-    return false;
   }
 }

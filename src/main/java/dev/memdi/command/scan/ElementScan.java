@@ -12,6 +12,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CollectionCall;
+import dev.memdi.command.Numbers;
 import dev.memdi.command.StepPlan;
 import dev.memdi.command.set.IntegerOrder;
 import dev.memdi.command.sortedset.Scores;
@@ -128,7 +129,7 @@ public final class ElementScan {
     boolean areIntegers =
         type == CollectionType.SET
             && all.size() <= IntegerOrder.MAX_MEMBERS
-            && all.stream().allMatch(member -> IntegerOrder.isInteger(member.name()));
+            && all.stream().allMatch(member -> Numbers.isInteger(member.name()));
     return areIntegers ? Comparator.comparing(Element::name, IntegerOrder.NUMERIC) : null;
   }
 }

@@ -41,6 +41,16 @@ public final class ScanCommands {
   /** An {@link ElementScan}. */
   public record OfElements(CollectionType type) implements Paged {}
 
+  public static final DataCommand HSCAN =
+      row("hscan", CollectionType.HASH, "fields of a hash; MATCH, COUNT, NOVALUES");
+  public static final DataCommand SSCAN =
+      row("sscan", CollectionType.SET, "members of a set; MATCH, COUNT");
+  public static final DataCommand ZSCAN =
+      row(
+          "zscan",
+          CollectionType.SORTED_SET,
+          "members of a sorted set with their scores; MATCH, COUNT");
+
   private static final int PAGE = 1000;
   private static final int MAX_DRAWS = 64;
   private static final String OF_USER = " that the user may read and write";
@@ -70,23 +80,8 @@ public final class ScanCommands {
         flushRow("flushall", "Deletes the keys of all databases" + OF_USER));
   }
 
-  public static List<DataCommand> hashRows() {
-    return row("hscan", CollectionType.HASH, "fields of a hash; MATCH, COUNT, NOVALUES");
-  }
-
-  public static List<DataCommand> setRows() {
-    return row("sscan", CollectionType.SET, "members of a set; MATCH, COUNT");
-  }
-
-  public static List<DataCommand> sortedSetRows() {
-    return row(
-        "zscan",
-        CollectionType.SORTED_SET,
-        "members of a sorted set with their scores; MATCH, COUNT");
-  }
-
-  private static List<DataCommand> row(String name, CollectionType type, String what) {
-    return List.of(DataCommand.read(name, -3, new OfElements(type), "Iterates over the " + what));
+  private static DataCommand row(String name, CollectionType type, String what) {
+    return DataCommand.read(name, -3, new OfElements(type), "Iterates over the " + what);
   }
 
   private static DataCommand read(

@@ -21,27 +21,22 @@ record ScanOptions(Glob match, long count, String type, boolean withValues) {
     long count = USUAL_COUNT;
     String type = "";
     boolean withValues = true;
-    int at = from;
-    while (at < in.size()) {
-      if (in.option(at).equals("NOVALUES")) {
+    for (int at = from; at < in.size(); ) {
+      String option = in.option(at++);
+      if (option.equals("NOVALUES")) {
         if (!in.command().equals("hscan")) {
           throw new CommandException("ERR NOVALUES option can only be used in HSCAN");
         }
         withValues = false;
-        at++;
-        continue;
-      }
-      String option = at + 1 < in.size() ? in.option(at) : "";
-      if (option.equals("MATCH")) {
-        match = Glob.of(in.argument(at + 1));
-      } else if (option.equals("COUNT") && in.integer(at + 1) > 0) {
-        count = in.integer(at + 1);
+      } else if (option.equals("MATCH")) {
+        match = Glob.of(in.argument(at++));
+      } else if (option.equals("COUNT") && in.integer(at) > 0) {
+        count = in.integer(at++);
       } else if (option.equals("TYPE") && in.command().equals("scan")) {
-        type = in.argument(at + 1).utf8();
+        type = in.argument(at++).utf8();
       } else {
         throw CommandException.syntax();
       }
-      at += 2;
     }
     return new ScanOptions(match, count, type, withValues);
   }

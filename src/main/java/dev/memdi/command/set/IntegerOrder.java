@@ -40,18 +40,13 @@ public final class IntegerOrder {
     Bytes before = Bytes.EMPTY;
     for (ReplyValue item : items) {
       // A sample of a set is not in the order of the bytes, and stays as random as it is.
-      if (member(item).compareTo(before) <= 0 || !isInteger(member(item))) {
+      if (member(item).compareTo(before) <= 0 || !Numbers.isInteger(member(item))) {
         return reply;
       }
       before = member(item);
     }
     return new ReplyValue.Aggregate(
         shape, items.stream().sorted(Comparator.comparing(IntegerOrder::member, NUMERIC)).toList());
-  }
-
-  public static boolean isInteger(Bytes member) {
-    // The first byte rules most names out, for which the parser would throw and catch.
-    return !member.isEmpty() && member.at(0) <= '9' && Numbers.integer(member).isPresent();
   }
 
   private static Bytes member(ReplyValue item) {

@@ -20,14 +20,7 @@ record SamplingPlanner(DataCommand usual) implements Planner {
 
   /** The action of the row must be a {@link Planner}. */
   static DataCommand bounded(DataCommand row) {
-    return new DataCommand(
-        row.name(),
-        row.arity(),
-        new SamplingPlanner(row),
-        row.summary(),
-        row.keys(),
-        row.traits(),
-        row.waits());
+    return row.with(new SamplingPlanner(row));
   }
 
   @Override

@@ -80,6 +80,16 @@ public record SortCommand(boolean mayStore) implements DataCommand.ReadsByPatter
         }
       }
     }
+
+    /** Visits the values that {@code GET} finds, or else the elements. */
+    void get(List<Bytes> elements, int database, Keys keys, Consumer<@Nullable Bytes> visitor) {
+      for (Bytes element : elements) {
+        if (gets.isEmpty()) {
+          visitor.accept(element);
+        }
+        gets.forEach(get -> visitor.accept(get.lookUp(element, database, keys)));
+      }
+    }
   }
 
   private List<Use> uses(List<Bytes> arguments) {
@@ -117,34 +127,15 @@ public record SortCommand(boolean mayStore) implements DataCommand.ReadsByPatter
     int database = in.context().database();
     if (options.store == 0) {
       List<ReplyValue> replies = new PackedList<>();
-      get(elements, options, database, keys, value -> replies.add(ReplyValue.bulk(value)));
+      options.get(elements, database, keys, value -> replies.add(ReplyValue.bulk(value)));
       return ReplyValue.array(replies);
     }
     List<Bytes> values = new PackedList<>();
-    get(
-        elements,
-        options,
-        database,
-        keys,
-        value -> values.add(value == null ? Bytes.EMPTY : value));
+    options.get(elements, database, keys, value -> values.add(value == null ? Bytes.EMPTY : value));
     CollectionView target = keys.replacement(in.key(options.store), CollectionType.LIST);
     target.fill(() -> new ListView(target).push(false, values));
     target.changed(Cause.SORTSTORE);
     return ReplyValue.integer(values.size());
-  }
-
-  private static void get(
-      List<Bytes> elements,
-      Options options,
-      int database,
-      Keys keys,
-      Consumer<@Nullable Bytes> visitor) {
-    for (Bytes element : elements) {
-      if (options.gets.isEmpty()) {
-        visitor.accept(element);
-      }
-      options.gets.forEach(get -> visitor.accept(get.lookUp(element, database, keys)));
-    }
   }
 
   private static List<Bytes> select(

@@ -98,9 +98,7 @@ final class ScoreAlgebra {
           keys.collection(key, isSet ? CollectionType.SET : CollectionType.SORTED_SET).part(0);
       sources.add(new Source(members, !isSet, members.size(), 1));
     }
-    while (at < in.size()) {
-      at = option(in, at, output);
-    }
+    readOptions(in, at, output);
     if (aggregation == Aggregation.COUNT) {
       sources.replaceAll(it -> new Source(it.members, false, it.size, it.weight));
     }
@@ -116,34 +114,29 @@ final class ScoreAlgebra {
         new ScoreAlgebra(in, keys, Operator.INTERSECTION, Output.COUNT).members().size());
   }
 
-  /** Returns the position of the next option. */
-  private int option(Arguments in, int at, Output output) {
-    String option = in.option(at);
+  private void readOptions(Arguments in, int from, Output output) {
     boolean combines = operator != Operator.DIFFERENCE && output != Output.COUNT;
-    if (option.equals("WEIGHTS") && combines && at + sources.size() < in.size()) {
-      for (int i = 0; i < sources.size(); i++) {
-        Source source = sources.get(i);
-        double weight = in.real(at + 1 + i, "ERR weight value is not a float");
-        sources.set(i, new Source(source.members, source.hasScores, source.size, weight));
-      }
-      return at + 1 + sources.size();
-    }
-    if (option.equals("AGGREGATE") && combines) {
-      aggregation = in.choice(at + 1, Aggregation.values(), CommandException::syntax);
-      if (aggregation == Aggregation.COUNT && !in.hasNewOptions()) {
+    for (int at = from; at < in.size(); ) {
+      String option = in.option(at++);
+      if (option.equals("WEIGHTS") && combines && at + sources.size() <= in.size()) {
+        for (int i = 0; i < sources.size(); i++) {
+          Source source = sources.get(i);
+          double weight = in.real(at++, "ERR weight value is not a float");
+          sources.set(i, new Source(source.members, source.hasScores, source.size, weight));
+        }
+      } else if (option.equals("AGGREGATE") && combines) {
+        aggregation = in.choice(at++, Aggregation.values(), CommandException::syntax);
+        if (aggregation == Aggregation.COUNT && !in.hasNewOptions()) {
+          throw CommandException.syntax();
+        }
+      } else if (option.equals("LIMIT") && output == Output.COUNT) {
+        limit = in.integer(at++, 0, Long.MAX_VALUE, "ERR LIMIT can't be negative");
+      } else if (option.equals("WITHSCORES") && output == Output.MEMBERS) {
+        withScores = true;
+      } else {
         throw CommandException.syntax();
       }
-      return at + 2;
     }
-    if (option.equals("LIMIT") && output == Output.COUNT) {
-      limit = in.integer(at + 1, 0, Long.MAX_VALUE, "ERR LIMIT can't be negative");
-      return at + 2;
-    }
-    if (option.equals("WITHSCORES") && output == Output.MEMBERS) {
-      withScores = true;
-      return at + 1;
-    }
-    throw CommandException.syntax();
   }
 
   /** In the order of the members. */

@@ -4,7 +4,6 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.PackedList;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.Arguments;
-import dev.memdi.command.CommandException;
 import dev.memdi.command.Doubles;
 import dev.memdi.command.Keys;
 import java.util.List;
@@ -15,9 +14,7 @@ final class ScorePops {
 
   /** {@code ZPOPMIN} and {@code ZPOPMAX}. */
   static ReplyValue pop(Arguments in, Keys keys, boolean highest) {
-    if (in.size() > 3) {
-      throw CommandException.syntax();
-    }
+    in.expectEnd(3);
     List<Scored> taken = take(in, keys, 1, in.size() == 3 ? in.count(2) : 1, highest);
     return in.size() == 3 || taken.isEmpty() ? Scored.reply(taken, true) : taken.getFirst().pair();
   }
@@ -42,16 +39,11 @@ final class ScorePops {
     int first = blocks ? 3 : 2;
     long sources = in.integer(first - 1, 1, Long.MAX_VALUE, "ERR numkeys should be greater than 0");
     int end = first + (int) Math.min(sources, in.size());
-    boolean highest = in.option(end).equals("MAX");
-    if (!highest && !in.option(end).equals("MIN")) {
-      throw CommandException.syntax();
-    }
+    boolean highest = in.either(end, "MAX", "MIN");
     boolean hasCount = end + 2 < in.size() && in.option(end + 1).equals("COUNT");
     long count =
         hasCount ? in.integer(end + 2, 1, Long.MAX_VALUE, "ERR count should be greater than 0") : 1;
-    if (in.size() != end + (hasCount ? 3 : 1)) {
-      throw CommandException.syntax();
-    }
+    in.expectEnd(end + (hasCount ? 3 : 1));
     long timeout = blocks ? in.timeout(1) : 0;
     for (int at = first; at < end; at++) {
       List<Scored> taken = take(in, keys, at, count, highest);

@@ -53,19 +53,13 @@ public final class SortedSetCommands {
         read("zcard", 2, SortedSetCommands::size, "Counts the members of a sorted set").fast(),
         read("zscore", 3, SortedSetCommands::score, "Returns the score of a member").fast(),
         read("zmscore", -3, SortedSetCommands::scores, "Returns the scores of members").fast(),
-        read(
-                "zrank",
-                -3,
-                (in, keys) -> rank(in, keys, false),
-                "Returns the rank of a member, from the lowest score; WITHSCORE")
-            .fast(),
-        read(
-                "zrevrank",
-                -3,
-                (in, keys) -> rank(in, keys, true),
-                "Returns the rank of a member, from the highest score; WITHSCORE")
-            .fast(),
+        ranking("zrank", false, "Returns the rank of a member, from the lowest score"),
+        ranking("zrevrank", true, "Returns the rank of a member, from the highest score"),
         read("zrandmember", -2, SortedSetCommands::random, "Returns random members; WITHSCORES"));
+  }
+
+  private static DataCommand ranking(String name, boolean reverse, String summary) {
+    return read(name, -3, (in, keys) -> rank(in, keys, reverse), summary + "; WITHSCORE").fast();
   }
 
   private static List<DataCommand> ranges() {
@@ -75,15 +69,11 @@ public final class SortedSetCommands {
             -4,
             reading(null, false),
             "Returns a range of a sorted set; BYSCORE, BYLEX, REV, LIMIT, WITHSCORES"),
-        read("zrevrange", -4, reading(By.RANK, true), "The same as ZRANGE with REV"),
-        read("zrangebyscore", -4, reading(By.SCORE, false), "The same as ZRANGE with BYSCORE"),
-        read(
-            "zrevrangebyscore",
-            -4,
-            reading(By.SCORE, true),
-            "The same as ZRANGE with BYSCORE and REV"),
-        read("zrangebylex", -4, reading(By.LEX, false), "The same as ZRANGE with BYLEX"),
-        read("zrevrangebylex", -4, reading(By.LEX, true), "The same as ZRANGE with BYLEX and REV"),
+        olderRange("zrevrange", By.RANK, true, "REV"),
+        olderRange("zrangebyscore", By.SCORE, false, "BYSCORE"),
+        olderRange("zrevrangebyscore", By.SCORE, true, "BYSCORE and REV"),
+        olderRange("zrangebylex", By.LEX, false, "BYLEX"),
+        olderRange("zrevrangebylex", By.LEX, true, "BYLEX and REV"),
         write("zrangestore", -5, RangeQuery::store, "Stores the result of ZRANGE in a key")
             .keys(KeySpec.at(1, WRITE).then(KeySpec.at(2, READ)))
             .denyOom(),
@@ -91,55 +81,26 @@ public final class SortedSetCommands {
         read("zlexcount", 4, counting(By.LEX), "Counts the members in a range of names").fast());
   }
 
+  private static DataCommand olderRange(String name, By by, boolean reverse, String options) {
+    return read(name, -4, reading(by, reverse), "The same as ZRANGE with " + options);
+  }
+
   private static List<DataCommand> removals() {
-    KeySpec beforeTimeout = KeySpec.range(1, -2, 1, READ_WRITE);
     return List.of(
         write("zrem", -3, SortedSetCommands::remove, "Removes members of a sorted set").fast(),
         write("zremrangebyrank", 4, SortedSetCommands::removeRanks, "Removes a range of ranks"),
-        write(
-            "zremrangebyscore",
-            4,
-            removing(By.SCORE, Cause.ZREMRANGEBYSCORE),
-            "Removes a range of scores"),
-        write(
-            "zremrangebylex",
-            4,
-            removing(By.LEX, Cause.ZREMRANGEBYLEX),
-            "Removes a range of names"),
-        update(
-                "zpopmin",
-                -2,
-                (in, keys) -> ScorePops.pop(in, keys, false),
-                "Takes the members with the lowest scores")
-            .fast(),
-        update(
-                "zpopmax",
-                -2,
-                (in, keys) -> ScorePops.pop(in, keys, true),
-                "Takes the members with the highest scores")
-            .fast(),
+        removing(Cause.ZREMRANGEBYSCORE, By.SCORE, "Removes a range of scores"),
+        removing(Cause.ZREMRANGEBYLEX, By.LEX, "Removes a range of names"),
+        popping("zpopmin", false, "Takes the members with the lowest scores"),
+        popping("zpopmax", true, "Takes the members with the highest scores"),
         update(
                 "zmpop",
                 -4,
                 (in, keys) -> ScorePops.popMany(in, keys, false),
                 "Takes members from the first sorted set that has any; MIN, MAX, COUNT")
             .keys(KeySpec.counted(1, READ_WRITE)),
-        update(
-                "bzpopmin",
-                -3,
-                (in, keys) -> ScorePops.popOrBlock(in, keys, false),
-                "Takes the member with the lowest score, and waits if there is none")
-            .keys(beforeTimeout)
-            .fast()
-            .blocking(FOR_SORTED_SET),
-        update(
-                "bzpopmax",
-                -3,
-                (in, keys) -> ScorePops.popOrBlock(in, keys, true),
-                "Takes the member with the highest score, and waits if there is none")
-            .keys(beforeTimeout)
-            .fast()
-            .blocking(FOR_SORTED_SET),
+        waiting("bzpopmin", false, "Takes the member with the lowest score"),
+        waiting("bzpopmax", true, "Takes the member with the highest score"),
         update(
                 "bzmpop",
                 -5,
@@ -149,43 +110,40 @@ public final class SortedSetCommands {
             .blocking(FOR_SORTED_SET));
   }
 
+  private static DataCommand popping(String name, boolean highest, String summary) {
+    return update(name, -2, (in, keys) -> ScorePops.pop(in, keys, highest), summary).fast();
+  }
+
+  private static DataCommand waiting(String name, boolean highest, String summary) {
+    DataCommand.Action action = (in, keys) -> ScorePops.popOrBlock(in, keys, highest);
+    return update(name, -3, action, summary + ", and waits if there is none")
+        .keys(KeySpec.range(1, -2, 1, READ_WRITE))
+        .fast()
+        .blocking(FOR_SORTED_SET);
+  }
+
   private static List<DataCommand> algebra() {
-    KeySpec sources = KeySpec.counted(1, READ);
-    KeySpec stored = KeySpec.at(1, WRITE).then(KeySpec.counted(2, READ));
+    String ofSets = " of sorted sets; WEIGHTS, AGGREGATE, WITHSCORES";
     return List.of(
-        read(
-                "zunion",
-                -3,
-                Operator.UNION::read,
-                "Returns the union of sorted sets; WEIGHTS, AGGREGATE, WITHSCORES")
-            .keys(sources),
-        read(
-                "zinter",
-                -3,
-                Operator.INTERSECTION::read,
-                "Returns the intersection of sorted sets; WEIGHTS, AGGREGATE, WITHSCORES")
-            .keys(sources),
-        read(
-                "zdiff",
-                -3,
-                Operator.DIFFERENCE::read,
-                "Returns the members that only the first sorted set has; WITHSCORES")
-            .keys(sources),
-        read("zintercard", -3, ScoreAlgebra::count, "Counts the result of ZINTER; LIMIT")
-            .keys(sources),
-        write("zunionstore", -4, Operator.UNION::store, "Stores the result of ZUNION in a key")
-            .keys(stored)
-            .denyOom(),
-        write(
-                "zinterstore",
-                -4,
-                Operator.INTERSECTION::store,
-                "Stores the result of ZINTER in a key")
-            .keys(stored)
-            .denyOom(),
-        write("zdiffstore", -4, Operator.DIFFERENCE::store, "Stores the result of ZDIFF in a key")
-            .keys(stored)
-            .denyOom());
+        returning("zunion", Operator.UNION::read, "Returns the union" + ofSets),
+        returning("zinter", Operator.INTERSECTION::read, "Returns the intersection" + ofSets),
+        returning(
+            "zdiff",
+            Operator.DIFFERENCE::read,
+            "Returns the members that only the first sorted set has; WITHSCORES"),
+        returning("zintercard", ScoreAlgebra::count, "Counts the result of ZINTER; LIMIT"),
+        storing("zunionstore", Operator.UNION, "Stores the result of ZUNION in a key"),
+        storing("zinterstore", Operator.INTERSECTION, "Stores the result of ZINTER in a key"),
+        storing("zdiffstore", Operator.DIFFERENCE, "Stores the result of ZDIFF in a key"));
+  }
+
+  private static DataCommand returning(String name, DataCommand.Action action, String summary) {
+    return read(name, -3, action, summary).keys(KeySpec.counted(1, READ));
+  }
+
+  private static DataCommand storing(String name, Operator operator, String summary) {
+    KeySpec stored = KeySpec.at(1, WRITE).then(KeySpec.counted(2, READ));
+    return write(name, -4, operator::store, summary).keys(stored).denyOom();
   }
 
   private static ReplyValue size(Arguments in, Keys keys) {
@@ -207,10 +165,8 @@ public final class SortedSetCommands {
   }
 
   private static ReplyValue rank(Arguments in, Keys keys, boolean reverse) {
-    if (in.size() > 4) {
-      throw CommandException.arity(in.command());
-    }
-    boolean withScore = endsWith(in, "WITHSCORE");
+    in.requireAtMost(4);
+    boolean withScore = in.endsWith(3, "WITHSCORE");
     SortedSetView set = new SortedSetView(keys, in.key(1));
     double score = set.score(in.argument(2));
     if (Double.isNaN(score)) {
@@ -223,7 +179,7 @@ public final class SortedSetCommands {
 
   private static ReplyValue random(Arguments in, Keys keys) {
     long count = in.size() == 2 ? 1 : in.negatable(2);
-    boolean withScores = endsWith(in, "WITHSCORES");
+    boolean withScores = in.endsWith(3, "WITHSCORES");
     if (withScores && Math.abs(count) > Long.MAX_VALUE / 2) {
       throw new CommandException("ERR value is out of range");
     }
@@ -232,14 +188,6 @@ public final class SortedSetCommands {
     return in.size() == 2
         ? ReplyValue.bulk(found.isEmpty() ? null : found.getFirst().member())
         : Scored.reply(found, withScores);
-  }
-
-  /** Whether there is a third argument. It must be this option, and the last one. */
-  private static boolean endsWith(Arguments in, String option) {
-    if (in.size() > 4 || (in.size() == 4 && !in.option(3).equals(option))) {
-      throw CommandException.syntax();
-    }
-    return in.size() == 4;
   }
 
   private static DataCommand.Action counting(By by) {
@@ -265,12 +213,14 @@ public final class SortedSetCommands {
     return removed(set, set.removeRange(start, stop), Cause.ZREMRANGEBYRANK);
   }
 
-  private static DataCommand.Action removing(By by, Cause cause) {
-    return (in, keys) -> {
-      MemberRange range = by.range(in.argument(2), in.argument(3));
-      SortedSetView set = new SortedSetView(keys, in.key(1));
-      return removed(set, set.removeRange(range), cause);
-    };
+  private static DataCommand removing(Cause cause, By by, String summary) {
+    DataCommand.Action action =
+        (in, keys) -> {
+          MemberRange range = by.range(in.argument(2), in.argument(3));
+          SortedSetView set = new SortedSetView(keys, in.key(1));
+          return removed(set, set.removeRange(range), cause);
+        };
+    return write(cause.event(), 4, action, summary);
   }
 
   private static ReplyValue removed(SortedSetView set, long count, Cause cause) {

@@ -90,10 +90,8 @@ final class ConsumerGroupCommands {
       if (mayCreate && option.equals("MKSTREAM")) {
         createsStream = true;
       } else if (option.equals("ENTRIESREAD") && at + 1 < in.size()) {
-        entriesRead = in.integer(++at);
-        if (entriesRead < StreamHeader.UNKNOWN) {
-          throw new CommandException("ERR value for ENTRIESREAD must be positive or -1");
-        }
+        String error = "ERR value for ENTRIESREAD must be positive or -1";
+        entriesRead = in.atLeast(++at, StreamHeader.UNKNOWN, error);
       } else {
         throw CommandException.badSubcommand(in);
       }

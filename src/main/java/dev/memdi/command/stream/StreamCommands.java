@@ -31,16 +31,8 @@ public final class StreamCommands {
                 .denyOom()
                 .fast(),
             read("xlen", 2, StreamCommands::length, "Counts the entries of a stream").fast(),
-            read(
-                "xrange",
-                -4,
-                (in, keys) -> range(in, keys, false),
-                "Returns the entries between two IDs; COUNT"),
-            read(
-                "xrevrange",
-                -4,
-                (in, keys) -> range(in, keys, true),
-                "Returns the entries between two IDs, the newest first; COUNT"),
+            ranging("xrange", false, "Returns the entries between two IDs"),
+            ranging("xrevrange", true, "Returns the entries between two IDs, the newest first"),
             write("xdel", -3, StreamCommands::delete, "Deletes entries of a stream").fast(),
             write(
                 "xtrim",
@@ -63,6 +55,10 @@ public final class StreamCommands {
             StreamInfoCommands.rows())
         .flatMap(List::stream)
         .toList();
+  }
+
+  private static DataCommand ranging(String name, boolean backward, String summary) {
+    return read(name, -4, (in, keys) -> range(in, keys, backward), summary + "; COUNT");
   }
 
   private static ReplyValue add(Arguments in, Keys keys) {
@@ -191,12 +187,7 @@ public final class StreamCommands {
     EntryId deleted = EntryId.MIN;
     for (int at = 3; at < in.size(); at += 2) {
       switch (in.option(at)) {
-        case "ENTRIESADDED" -> {
-          added = in.integer(at + 1);
-          if (added < 0) {
-            throw new CommandException("ERR entries_added must be positive");
-          }
-        }
+        case "ENTRIESADDED" -> added = in.atLeast(at + 1, 0, "ERR entries_added must be positive");
         case "MAXDELETEDID" -> {
           deleted = EntryId.of(in.argument(at + 1));
           checkNotBefore(id, deleted, "the provided max_deleted_entry_id");

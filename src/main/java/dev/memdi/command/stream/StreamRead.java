@@ -59,9 +59,7 @@ final class StreamRead {
     this.in = in;
     this.keys = keys;
     this.isOfGroup = isOfGroup;
-    for (int at = 1; keysAt == 0; ) {
-      at = readOption(at);
-    }
+    readOptions();
   }
 
   static List<DataCommand> rows() {
@@ -88,13 +86,13 @@ final class StreamRead {
     public Object kind(List<Bytes> arguments) {
       // without a group, each reader has its own position
       return isOfGroup
-          ? List.of(argumentsAfter("GROUP", arguments), argumentsAfter("CLAIM", arguments))
+          ? List.of(argumentsAfter("group", arguments), argumentsAfter("claim", arguments))
           : ALONE.kind(arguments);
     }
 
     @Override
     public long retryMillis(List<Bytes> arguments) {
-      return argumentsAfter("CLAIM", isOfGroup ? arguments : List.of()).stream()
+      return argumentsAfter("claim", isOfGroup ? arguments : List.of()).stream()
           .flatMap(idle -> Numbers.integer(idle).stream())
           .mapToLong(StreamRead::pause)
           .min()
@@ -103,7 +101,7 @@ final class StreamRead {
 
     @Override
     public boolean mayWait(List<Bytes> arguments) {
-      return !argumentsAfter("BLOCK", arguments).isEmpty();
+      return !argumentsAfter("block", arguments).isEmpty();
     }
 
     @Override
@@ -114,9 +112,7 @@ final class StreamRead {
     private static List<Bytes> argumentsAfter(String option, List<Bytes> arguments) {
       List<Bytes> found = new ArrayList<>();
       for (int at = 2; at < arguments.size(); at++) {
-        Bytes argument = arguments.get(at - 1);
-        if (argument.length() == option.length()
-            && Arguments.latin1(argument).equalsIgnoreCase(option)) {
+        if (Arguments.is(arguments.get(at - 1), option)) {
           found.add(arguments.get(at));
         }
       }
@@ -149,46 +145,38 @@ final class StreamRead {
     return List.of();
   }
 
-  /** Returns the position of the next option. */
-  private int readOption(int at) {
-    return switch (in.option(at)) {
-      case "COUNT" -> {
-        long given = in.integer(at + 1);
-        count = given > 0 ? given : Long.MAX_VALUE;
-        yield at + 2;
-      }
-      case "BLOCK" -> {
-        timeout = timeout(at + 1);
-        yield at + 2;
-      }
-      case "GROUP" -> {
-        var _ = in.argument(at + 2);
-        checkIsOfGroup("GROUP");
-        groupAt = at + 1;
-        yield at + 3;
-      }
-      case "CLAIM" -> {
-        minIdle = minIdle(at + 1);
-        yield at + 2;
-      }
-      case "NOACK" -> {
-        checkIsOfGroup("NOACK");
-        needsAck = false;
-        yield at + 1;
-      }
-      case "STREAMS" -> {
-        var _ = in.argument(at + 1);
-        keysAt = at + 1;
-        streams = (in.size() - keysAt) / 2;
-        if ((in.size() - keysAt) % 2 != 0) {
-          throw new CommandException(
-              "ERR Unbalanced '%s' list of streams: for each stream key an ID or '%s' must be specified."
-                  .formatted(in.command(), isOfGroup ? ">" : "$"));
+  private void readOptions() {
+    for (int at = 1; keysAt == 0; ) {
+      switch (in.option(at++)) {
+        case "COUNT" -> {
+          long given = in.integer(at++);
+          count = given > 0 ? given : Long.MAX_VALUE;
         }
-        yield in.size();
+        case "BLOCK" -> timeout = timeout(at++);
+        case "GROUP" -> {
+          var _ = in.argument(at + 1);
+          checkIsOfGroup("GROUP");
+          groupAt = at;
+          at += 2;
+        }
+        case "CLAIM" -> minIdle = minIdle(at++);
+        case "NOACK" -> {
+          checkIsOfGroup("NOACK");
+          needsAck = false;
+        }
+        case "STREAMS" -> {
+          var _ = in.argument(at);
+          keysAt = at;
+        }
+        default -> throw CommandException.syntax();
       }
-      default -> throw CommandException.syntax();
-    };
+    }
+    streams = (in.size() - keysAt) / 2;
+    if ((in.size() - keysAt) % 2 != 0) {
+      throw new CommandException(
+          "ERR Unbalanced '%s' list of streams: for each stream key an ID or '%s' must be specified."
+              .formatted(in.command(), isOfGroup ? ">" : "$"));
+    }
   }
 
   private long timeout(int at) {
@@ -240,7 +228,8 @@ final class StreamRead {
       }
       EntryBatch batch = new EntryBatch(keys, count, streams);
       if (EntryId.is(argument, '+')) {
-        addLast(stream, batch);
+        // The entry with the stream's last ID may have been deleted.
+        stream.range(EntryId.MIN, EntryId.MAX, true, 1).forEach(batch::add);
       } else {
         var _ = collect(stream, EntryId.of(argument), batch);
       }
@@ -249,18 +238,6 @@ final class StreamRead {
       }
     }
     return reply(retry);
-  }
-
-  /** The entry with the stream's last ID may have been deleted. */
-  private static void addLast(StreamView stream, EntryBatch batch) {
-    stream.scan(
-        EntryId.MIN,
-        EntryId.MAX,
-        true,
-        entry -> {
-          batch.add(stream.reply(entry));
-          return false;
-        });
   }
 
   /** An error at a later stream undoes the deliveries of earlier ones. */

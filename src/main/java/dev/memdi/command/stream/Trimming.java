@@ -35,7 +35,7 @@ final class Trimming {
       return at;
     }
     if (option.equals("LIMIT")) {
-      limit = notNegative(in, at + 1, option);
+      limit = in.atLeast(at + 1, 0, "ERR The LIMIT argument must be >= 0.");
       return at + 2;
     }
     if (!option.equals("MAXLEN") && !option.equals("MINID")) {
@@ -51,19 +51,11 @@ final class Trimming {
       threshold += isApproximate || EntryId.is(in.argument(threshold), '=') ? 1 : 0;
     }
     if (option.equals("MAXLEN")) {
-      maxLength = notNegative(in, threshold, option);
+      maxLength = in.atLeast(threshold, 0, "ERR The MAXLEN argument must be >= 0.");
     } else {
       minId = EntryId.of(in.argument(threshold));
     }
     return threshold + 1;
-  }
-
-  private static long notNegative(Arguments in, int at, String option) {
-    long number = in.integer(at);
-    if (number < 0) {
-      throw new CommandException("ERR The " + option + " argument must be >= 0.");
-    }
-    return number;
   }
 
   /** Throws if the options do not fit together. */

@@ -23,69 +23,43 @@ final class SetCommand {
 
   private final Arguments in;
   private Condition condition = Condition.ALWAYS;
-  private boolean conditional;
   private boolean answersBefore;
   private boolean keeps;
   private Optional<Ttl> ttl = Optional.empty();
 
   private static boolean revealsValue(List<Bytes> arguments) {
-    for (int at = 3; at < arguments.size(); at++) {
-      if (Arguments.is(arguments.get(at), "get") || Arguments.is(arguments.get(at), "ifeq")) {
-        return true;
-      }
-    }
-    return false;
+    return Arguments.has(arguments, 3, "get") || Arguments.has(arguments, 3, "ifeq");
   }
 
   private SetCommand(Arguments in) {
     this.in = in;
+    for (int at = 3; at < in.size(); at++) {
+      switch (in.option(at)) {
+        case "NX" -> when(Condition.ABSENT);
+        case "XX" -> when(Condition.PRESENT);
+        case "IFEQ" -> when(new Condition.Holds(in.argument(++at)));
+        case "GET" -> answersBefore = true;
+        case "KEEPTTL" -> {
+          onlyOneExpiry();
+          keeps = true;
+        }
+        default -> {
+          Ttl wanted = Ttl.ofOption(in, at++);
+          onlyOneExpiry();
+          ttl = Optional.of(wanted);
+        }
+      }
+    }
   }
 
   static StepPlan plan(Arguments in) {
-    SetCommand set = new SetCommand(in);
-    int at = 3;
-    while (at < in.size()) {
-      at = set.option(at) + 1;
-    }
-    return set.plan();
-  }
-
-  /** Parses the option at {@code at}; returns the position of its last argument. */
-  private int option(int at) {
-    switch (in.option(at)) {
-      case "NX" -> when(Condition.ABSENT);
-      case "XX" -> when(Condition.PRESENT);
-      case "GET" -> answersBefore = true;
-      case "KEEPTTL" -> {
-        onlyOneExpiry();
-        keeps = true;
-      }
-      default -> {
-        return optionWithValue(at);
-      }
-    }
-    return at;
-  }
-
-  private int optionWithValue(int at) {
-    if (at + 1 == in.size()) {
-      throw CommandException.syntax();
-    }
-    if (Arguments.is(in.argument(at), "ifeq")) {
-      when(new Condition.Holds(in.argument(at + 1)));
-    } else {
-      Ttl wanted = Ttl.ofOption(in, at);
-      onlyOneExpiry();
-      ttl = Optional.of(wanted);
-    }
-    return at + 1;
+    return new SetCommand(in).plan();
   }
 
   private void when(Condition wanted) {
-    if (conditional) {
+    if (!condition.equals(Condition.ALWAYS)) {
       throw CommandException.syntax();
     }
-    conditional = true;
     condition = wanted;
   }
 

@@ -116,18 +116,21 @@ public final class StringCommands {
   }
 
   private static StepPlan getset(Arguments in) {
-    Key key = in.key(1);
-    List<Step> steps =
-        List.of(
-            new Step.Look(key), in.onString(new Step.Make(Operation.Set.of(key, in.argument(2)))));
-    return new StepPlan(steps, StringCommands::before);
+    return getAnd(in, Operation.Set.of(in.key(1), in.argument(2)));
   }
 
   private static StepPlan getdel(Arguments in) {
-    Key key = in.key(1);
-    List<Step> steps =
-        List.of(new Step.Look(key), in.onString(new Step.Make(Operation.Delete.of(key))));
-    return new StepPlan(steps, StringCommands::before);
+    return getAnd(in, Operation.Delete.of(in.key(1)));
+  }
+
+  /** Replies with the value before the change, if both steps were done. */
+  private static StepPlan getAnd(Arguments in, Operation.Change change) {
+    return new StepPlan(
+        List.of(new Step.Look(change.key()), in.onString(new Step.Make(change))),
+        answers -> {
+          answers.checkAllDone();
+          return answers.value(0);
+        });
   }
 
   private static StepPlan getex(Arguments in) {
@@ -147,12 +150,6 @@ public final class StringCommands {
       throw CommandException.syntax();
     }
     return new StepPlan(List.of(look, retime), StepAnswers::previousValue);
-  }
-
-  /** Replies with the value that the first step has found, if all steps were done. */
-  private static ReplyValue before(StepAnswers answers) {
-    answers.checkAllDone();
-    return answers.value(0);
   }
 
   private static StepPlan mget(Arguments in) {
@@ -224,11 +221,7 @@ public final class StringCommands {
   }
 
   private static StepPlan setrange(Arguments in) {
-    long offset = in.integer(2);
-    if (offset < 0) {
-      throw new CommandException("ERR offset is out of range");
-    }
-    return splice(in, offset, in.argument(3));
+    return splice(in, in.atLeast(2, 0, "ERR offset is out of range"), in.argument(3));
   }
 
   private static StepPlan strlen(Arguments in) {
