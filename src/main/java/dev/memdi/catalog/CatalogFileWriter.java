@@ -1,10 +1,7 @@
 package dev.memdi.catalog;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.Condition;
-import dev.memdi.api.Expiry;
 import dev.memdi.api.NodeId;
-import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.catalog.entry.CatalogCodec;
 import dev.memdi.catalog.entry.CatalogEntry;
@@ -132,9 +129,7 @@ public final class CatalogFileWriter extends TimedActor<CatalogFileWriter.Comman
         CatalogEntry.EMPTY.with(
             "id", self.name() + "/" + Long.toHexString(self.incarnation())); // unique
     router.submit(
-        ClusterCatalog.request(
-            new Operation.Set(
-                ClusterCatalog.CLUSTER, entry.toBytes(), Expiry.NEVER, Condition.ABSENT)),
+        ClusterCatalog.request(ClusterCatalog.setIfAbsent(ClusterCatalog.CLUSTER, entry)),
         outcome -> tellSelf(new Named(outcome)));
   }
 

@@ -3,7 +3,6 @@ package dev.memdi.catalog;
 import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Condition;
-import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
@@ -158,11 +157,8 @@ final class CatalogReconciler {
 
   /** Records an operation. A retry is refused, so it is recorded once. */
   static Operation.Write record(ClusterOperation operation) {
-    return new Operation.Set(
-        ClusterCatalog.key(operation),
-        ClusterCatalog.entry(operation).toBytes(),
-        Expiry.NEVER,
-        Condition.ABSENT);
+    return ClusterCatalog.setIfAbsent(
+        ClusterCatalog.key(operation), ClusterCatalog.entry(operation));
   }
 
   /**

@@ -283,7 +283,7 @@ public final class CatalogAdministration implements ClusterAdministration {
         result ->
             result instanceof Result.Deleted deleted && !deleted.existed()
                 ? answer(new Verdict.NotFound(key + " is not set for the cluster"))
-                : new CatalogSpread(this::catalogState, client).accept(result, done),
+                : client.acceptWhenSpread(result, done),
         () -> impossible(key + " has just changed: try again"),
         "look at the settings before you try again");
   }
@@ -295,18 +295,16 @@ public final class CatalogAdministration implements ClusterAdministration {
 
   /** Starts the deadline of one command. */
   private CatalogClient begin() {
-    return new CatalogClient(parts.router(), parts.cache(), Deadline.after(timeout, clock));
+    return new CatalogClient(
+        parts.router(), parts.cache(), this::catalogState, Deadline.after(timeout, clock));
   }
 
   private KeyspaceChanges keyspaces() {
-    return new KeyspaceChanges(
-        administration, this::catalogState, begin(), parts.cluster(), parts.engines());
+    return new KeyspaceChanges(administration, begin(), parts.cluster(), parts.engines());
   }
 
   private KeyspaceReshardings resharding() {
-    CatalogClient client = begin();
-    return new KeyspaceReshardings(
-        client, new CatalogSpread(this::catalogState, client), parts.cluster(), parts.planner());
+    return new KeyspaceReshardings(begin(), parts.cluster(), parts.planner());
   }
 
   private KeyspaceFreezes freezes() {
@@ -314,9 +312,7 @@ public final class CatalogAdministration implements ClusterAdministration {
   }
 
   private UserChanges users() {
-    CatalogClient client = begin();
-    return new UserChanges(
-        client, new CatalogSpread(this::catalogState, client), clock, userGrowth, parts.live());
+    return new UserChanges(begin(), clock, userGrowth, parts.live());
   }
 
   private NodeDrains drains() {
@@ -354,8 +350,8 @@ public final class CatalogAdministration implements ClusterAdministration {
         .thenCombine(
             administration.usage(),
             (cluster, usage) ->
-                PlacementView.of(
-                    parts.cache().get(), cluster, usage, parts.cluster().leaderless()));
+                new PlacementView(parts.cache().get(), cluster, usage, parts.cluster().leaderless())
+                    .placement());
   }
 
   /**

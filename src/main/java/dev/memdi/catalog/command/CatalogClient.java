@@ -1,6 +1,7 @@
 package dev.memdi.catalog.command;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.CatalogState;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -20,8 +21,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -30,9 +33,20 @@ import java.util.function.Supplier;
  * sees the effect at once on the same node.
  *
  * @param router of the catalog's keyspace
+ * @param catalogState asks the reachable nodes for the revisions of their cached catalogs
  */
-record CatalogClient(Router router, CachedCatalog cache, Deadline deadline) {
+record CatalogClient(
+    Router router,
+    CachedCatalog cache,
+    Supplier<CompletionStage<CatalogState>> catalogState,
+    Deadline deadline) {
   private static final int PAGE = 1_000;
+
+  /** The nodes are then asked again: one that has just failed may be unreachable by now. */
+  private static final Duration NODES_ANSWER_IN = Duration.ofSeconds(1);
+
+  /** The write is done, so a node that has just died must not delay the answer for long. */
+  private static final Duration PATIENCE = Duration.ofSeconds(5);
 
   /**
    * The decision on a command.
@@ -98,7 +112,7 @@ record CatalogClient(Router router, CachedCatalog cache, Deadline deadline) {
   /** A client with a shorter deadline, for a step that the command can do without. */
   CatalogClient upTo(Duration max) {
     return new CatalogClient(
-        router, cache, Deadline.after(deadline.leftUpTo(max), deadline.clock()));
+        router, cache, catalogState, Deadline.after(deadline.leftUpTo(max), deadline.clock()));
   }
 
   /**
@@ -135,10 +149,7 @@ record CatalogClient(Router router, CachedCatalog cache, Deadline deadline) {
     return write(
         catalog.setIfUnchanged(ClusterCatalog.keyOfNode(node), entry),
         result -> whenDone.apply(revision(result)),
-        () ->
-            deadline.isNear()
-                ? impossible("the state of %s has just changed: try again".formatted(node))
-                : again.get(),
+        retrying(again, "the state of %s has just changed".formatted(node)),
         "the command can be retried");
   }
 
@@ -166,6 +177,37 @@ record CatalogClient(Router router, CachedCatalog cache, Deadline deadline) {
               case Outcome.Unknown(String why) ->
                   CompletableFuture.failedFuture(new IllegalStateException(why + "; " + advice));
             });
+  }
+
+  /** The reaction to a conflict: another attempt, or that reason if the time is too short. */
+  Supplier<CompletionStage<Verdict>> retrying(
+      Supplier<CompletionStage<Verdict>> again, String why) {
+    return () -> deadline.isNear() ? impossible(why + ": try again") : again.get();
+  }
+
+  /** Answers with {@code message} when all reachable nodes have the write with this result. */
+  CompletionStage<Verdict> acceptWhenSpread(Result result, String message) {
+    int generation = cache.get().generation();
+    return upTo(PATIENCE)
+        .deadline()
+        .poll(() -> isEverywhere(generation, revision(result)))
+        .thenApply(all ->
+            new Verdict.Accepted(all ? message : message + "; not all nodes know of it yet"));
+  }
+
+  /** Whether the cached catalogs of all reachable nodes have that revision. */
+  CompletionStage<Boolean> isEverywhere(int generation, long written) {
+    // a node reports the revision that it will read next
+    Predicate<CatalogState.Copy> hasIt =
+        cached ->
+            cached.generation() > generation
+                || (cached.generation() == generation && cached.revision() > written);
+    return catalogState
+        .get()
+        .thenApply(state -> state.copies().stream().allMatch(hasIt))
+        .toCompletableFuture()
+        .completeOnTimeout(
+            false, deadline.leftUpTo(NODES_ANSWER_IN).toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** The message of a failed stage. */

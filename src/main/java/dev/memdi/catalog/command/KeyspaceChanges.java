@@ -4,7 +4,6 @@ import static dev.memdi.catalog.command.CatalogClient.answer;
 import static dev.memdi.catalog.command.CatalogClient.impossible;
 
 import dev.memdi.admin.NodeAdministration;
-import dev.memdi.api.CatalogState;
 import dev.memdi.api.EngineNames;
 import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Keyspace;
@@ -28,12 +27,9 @@ import java.util.function.Supplier;
 /**
  * Executes the commands that create, limit and drop keyspaces. Reads the catalog's shard itself,
  * and decides again if another command has changed the keyspaces in between.
- *
- * @param catalogState asks the reachable nodes for the revisions of their cached catalogs
  */
 record KeyspaceChanges(
     NodeAdministration administration,
-    Supplier<CompletionStage<CatalogState>> catalogState,
     CatalogClient client,
     ClusterSettings settings,
     EngineSupport engines) {
@@ -210,6 +206,6 @@ record KeyspaceChanges(
         Objects.requireNonNull(catalog.entries().get(ClusterCatalog.keyOfKeyspace(name)))
             .revision()
             .index();
-    return new CatalogSpread(catalogState, client).isEverywhere(catalog.generation(), written);
+    return client.isEverywhere(catalog.generation(), written);
   }
 }

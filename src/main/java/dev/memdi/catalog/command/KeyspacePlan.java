@@ -108,13 +108,8 @@ final class KeyspacePlan {
       int expect) {
     int shards =
         present.named(wanted.name()).map(CreatedKeyspace::keyspace).orElse(wanted).shards();
-    Plan plan =
-        create(
-            new ShardGeneration(wanted.first(), shards).applyTo(wanted),
-            engine,
-            policy,
-            cluster,
-            expect);
+    Keyspace sized = new ShardGeneration(wanted.first(), shards).applyTo(wanted);
+    Plan plan = create(sized, engine, policy, cluster, expect);
     if (!(plan.write().orElse(null) instanceof Operation.Batch batch)) {
       return plan;
     }
@@ -164,12 +159,7 @@ final class KeyspacePlan {
       changes.remove(new Operation.Delete(key, Condition.ALWAYS));
       changes.add(Operation.Set.of(key, SettingEntries.entry(policy.get().text()).toBytes()));
     }
-    changes.add(
-        new Operation.Set(
-            ClusterCatalog.keyOfKeyspace(name),
-            created.toEntry().toBytes(),
-            Expiry.NEVER,
-            Condition.ABSENT));
+    changes.add(ClusterCatalog.setIfAbsent(ClusterCatalog.keyOfKeyspace(name), created.toEntry()));
     return Plan.accepted("keyspace %s is created".formatted(name), counted(after, changes));
   }
 

@@ -25,10 +25,8 @@ import java.util.stream.Stream;
  * Executes the commands that reshard a keyspace. They only set its target: the driver acts on it.
  */
 record KeyspaceReshardings(
-    CatalogClient client,
-    CatalogSpread spread,
-    ClusterSettings settings,
-    ReshardingPlanner planner) {
+    CatalogClient client, ClusterSettings settings, ReshardingPlanner planner) {
+
   private static final String ENTRIES = "keyspace";
 
   /** A cancellation takes longer only while a shard has no leader. */
@@ -74,19 +72,15 @@ record KeyspaceReshardings(
         "keyspace %s %s go from %s to %d".formatted(name, isDryRun ? "can" : "will", count, shards);
     return planner
         .preview(catalog, initial, shards)
-        .thenApply(preview ->
-            preview
-                .shortage()
-                .<Verdict>map(why ->
-                    new Verdict.Impossible(
-                        "keyspace %s can't be resharded: %s".formatted(name, why)))
-                .orElseGet(() ->
-                    new Verdict.Accepted(
-                        message,
-                        isDryRun
-                            ? Stream.concat(preview.needs().stream(), preview.obstacles().stream())
-                                .toList()
-                            : preview.obstacles())));
+        .thenApply(preview -> {
+          if (preview.shortage().isPresent()) {
+            return new Verdict.Impossible(
+                "keyspace %s can't be resharded: %s".formatted(name, preview.shortage().get()));
+          }
+          Stream<String> needs = isDryRun ? preview.needs().stream() : Stream.empty();
+          return new Verdict.Accepted(
+              message, Stream.concat(needs, preview.obstacles().stream()).toList());
+        });
   }
 
   /** Turns automatic growth on. Without a delay, growth that is needed starts at once. */
@@ -202,11 +196,8 @@ record KeyspaceReshardings(
       Supplier<CompletionStage<Verdict>> retry) {
     return client.write(
         write,
-        result -> spread.accept(result, "").thenCompose(_ -> whenKnown.get()),
-        () ->
-            client.deadline().isNear()
-                ? impossible("other commands keep changing the keyspaces: try again")
-                : retry.get(),
+        result -> client.acceptWhenSpread(result, "").thenCompose(_ -> whenKnown.get()),
+        client.retrying(retry, "other commands keep changing the keyspaces"),
         "the command can be retried");
   }
 

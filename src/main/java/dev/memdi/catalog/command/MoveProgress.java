@@ -50,13 +50,9 @@ record MoveProgress(Status.Cluster cluster, List<NodeUsage> usage) {
     }
     long entries = Math.max(1, shard.commitIndex());
     boolean isCounted = !Revision.followsSkip(entries); // or the index is no number of entries
+    Optional<Long> lag = learner.get().lag().filter(it -> isCounted || it == 0);
     return copy.map(ReplicaCopy::percent)
-        .or(() ->
-            learner
-                .get()
-                .lag()
-                .filter(lag -> isCounted || lag == 0)
-                .map(lag -> (int) Math.clamp(100.0 * (entries - lag) / entries, 0, 100)));
+        .or(() -> lag.map(it -> (int) Math.clamp(100.0 * (entries - it) / entries, 0, 100)));
   }
 
   private String waitsFor(

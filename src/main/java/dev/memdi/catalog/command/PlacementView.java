@@ -31,7 +31,7 @@ final class PlacementView {
   /** The leaderless partitions of each draining node. */
   private final Map<String, PartitionHoldings> partitions = new TreeMap<>();
 
-  private PlacementView(
+  PlacementView(
       ClusterCatalog catalog,
       Status.Cluster cluster,
       List<NodeUsage> reports,
@@ -44,17 +44,12 @@ final class PlacementView {
         .forEach(name -> partitions.put(name, new PartitionHoldings(name, catalog, configured)));
   }
 
-  static ClusterPlacement of(
-      ClusterCatalog catalog,
-      Status.Cluster cluster,
-      List<NodeUsage> reports,
-      List<LeaderlessKeyspace> configured) {
-    PlacementView view = new PlacementView(catalog, cluster, reports, configured);
+  ClusterPlacement placement() {
     return new ClusterPlacement(
         catalog.epoch(),
-        view.names().stream().map(view::node).toList(),
-        cluster.shards().stream().map(view::shard).toList(),
-        view.balancer());
+        names().stream().map(this::node).toList(),
+        cluster.shards().stream().map(this::shard).toList(),
+        balancer());
   }
 
   /** All nodes but those that are gone and in no shard. */

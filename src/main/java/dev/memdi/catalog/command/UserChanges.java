@@ -28,11 +28,8 @@ import java.util.function.Supplier;
  * @param growthInFlight the heap that this node's unfinished changes add to the users
  */
 record UserChanges(
-    CatalogClient client,
-    CatalogSpread spread,
-    Clock clock,
-    AtomicLong growthInFlight,
-    LiveSettings live) {
+    CatalogClient client, Clock clock, AtomicLong growthInFlight, LiveSettings live) {
+
   private static final String IN_MEMORY =
       "this cluster is in memory, so a restart would forget that. Give the nodes data directories"
           + " (--data), or a user file (memdi.access.file): memdi user add NAME --file users.conf";
@@ -135,11 +132,8 @@ record UserChanges(
       Operation.Write write, String done, Supplier<CompletionStage<Verdict>> again) {
     return client.write(
         write,
-        result -> spread.accept(result, done),
-        () ->
-            client.deadline().isNear()
-                ? impossible("other commands keep changing this user: try again")
-                : again.get(),
+        result -> client.acceptWhenSpread(result, done),
+        client.retrying(again, "other commands keep changing this user"),
         ADVICE);
   }
 

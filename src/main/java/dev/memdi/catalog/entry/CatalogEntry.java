@@ -4,8 +4,12 @@ import dev.memdi.api.Bytes;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The value of a key in the catalog: named fields, each in a line {@code name=value}. A node keeps
@@ -20,15 +24,12 @@ public record CatalogEntry(SortedMap<String, String> fields) {
 
   public static CatalogEntry parse(Bytes value) {
     TreeMap<String, String> fields = new TreeMap<>();
-    value
-        .utf8()
-        .lines()
-        .forEach(line -> {
-          int end = line.indexOf('=');
-          if (end > 0) {
-            fields.put(line.substring(0, end), unescape(line.substring(end + 1)));
-          }
-        });
+    for (String line : value.utf8().lines().toList()) {
+      int end = line.indexOf('=');
+      if (end > 0) {
+        fields.put(line.substring(0, end), unescape(line.substring(end + 1)));
+      }
+    }
     return new CatalogEntry(fields);
   }
 
@@ -59,6 +60,22 @@ public record CatalogEntry(SortedMap<String, String> fields) {
   /** The items of a field that is a comma-separated list. */
   public List<String> list(String name) {
     return Arrays.stream(field(name).split(",")).filter(item -> !item.isEmpty()).toList();
+  }
+
+  /** The pairs of numbers in a field. Each match of the pattern has a key and its value. */
+  SortedMap<Integer, Integer> pairs(String name, Pattern pair) {
+    SortedMap<Integer, Integer> pairs = new TreeMap<>();
+    for (Matcher found = pair.matcher(field(name)); found.find(); ) {
+      pairs.put(Integer.valueOf(found.group(1)), Integer.valueOf(found.group(2)));
+    }
+    return pairs;
+  }
+
+  /** Sets a field to a comma-separated list of pairs. */
+  CatalogEntry with(String name, Map<?, ?> pairs, String separator) {
+    StringJoiner list = new StringJoiner(",");
+    pairs.forEach((key, value) -> list.add(key + separator + value));
+    return with(name, list.toString());
   }
 
   public CatalogEntry without(String name) {

@@ -192,15 +192,13 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
   /** A write that gives this catalog, which has no keyspaces, those that a node remembers. */
   public Operation.Write restoring(CreatedKeyspaces lost) {
     List<Operation.Change> changes = new ArrayList<>();
-    lost.inOrder()
-        .forEach(created ->
-            changes.add(
-                Operation.Set.of(keyOfKeyspace(created.name()), created.toEntry().toBytes())));
-    lost.generations()
-        .forEach((id, shards) ->
-            changes.add(
-                Operation.Set.of(
-                    keyOfShards(id), shards.holding(Stream.empty()).toEntry().toBytes())));
+    for (CreatedKeyspace created : lost.inOrder()) {
+      changes.add(Operation.Set.of(keyOfKeyspace(created.name()), created.toEntry().toBytes()));
+    }
+    for (var shards : lost.generations().entrySet()) {
+      CatalogEntry entry = shards.getValue().holding(Stream.empty()).toEntry();
+      changes.add(Operation.Set.of(keyOfShards(shards.getKey()), entry.toBytes()));
+    }
     return setIfUnchanged(KEYSPACES, lost.ofRebuiltCatalog(lost.origin()).toCounter(), changes);
   }
 
@@ -279,6 +277,11 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
   /** A write of an entry that fails if the entry has changed since this catalog. */
   public Operation.Set setIfUnchanged(Key key, CatalogEntry entry) {
     return new Operation.Set(key, entry.toBytes(), Expiry.NEVER, unchanged(key));
+  }
+
+  /** A write of an entry that fails if the key has one. */
+  public static Operation.Set setIfAbsent(Key key, CatalogEntry entry) {
+    return new Operation.Set(key, entry.toBytes(), Expiry.NEVER, Condition.ABSENT);
   }
 
   /** A batch that writes an entry and makes further changes, unless the entry has changed. */

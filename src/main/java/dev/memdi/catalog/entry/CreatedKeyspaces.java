@@ -5,14 +5,15 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.resharding.ShardGeneration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -221,13 +222,7 @@ public record CreatedKeyspaces(
   public CatalogEntry toCounter() {
     CatalogEntry counter =
         CatalogEntry.EMPTY.with(ORIGIN, origin).with(NEXT, Integer.toString(next));
-    return unsure.isEmpty()
-        ? counter
-        : counter.with(
-            UNSURE,
-            unsure.entrySet().stream()
-                .map(range -> range.getKey() + "-" + range.getValue())
-                .collect(Collectors.joining(",")));
+    return unsure.isEmpty() ? counter : counter.with(UNSURE, unsure, "-");
   }
 
   static CreatedKeyspaces of(CatalogEntry counter, List<CreatedKeyspace> inOrder) {
@@ -235,17 +230,7 @@ public record CreatedKeyspaces(
     return counter.field(ORIGIN).isEmpty() || !next.matches("\\d{1,9}")
         ? NONE
         : new CreatedKeyspaces(
-            counter.field(ORIGIN), Integer.parseInt(next), inOrder, ranges(counter.field(UNSURE)));
-  }
-
-  private static SortedMap<Integer, Integer> ranges(String text) {
-    TreeMap<Integer, Integer> ranges = new TreeMap<>();
-    RANGE
-        .matcher(text)
-        .results()
-        .forEach(
-            range -> ranges.put(Integer.valueOf(range.group(1)), Integer.valueOf(range.group(2))));
-    return ranges;
+            counter.field(ORIGIN), Integer.parseInt(next), inOrder, counter.pairs(UNSURE, RANGE));
   }
 
   /** A text for {@link #parse}. */
@@ -271,26 +256,21 @@ public record CreatedKeyspaces(
    */
   public static CreatedKeyspaces parse(String text) {
     CatalogEntry whole = CatalogEntry.parse(Bytes.utf8(text));
-    List<CreatedKeyspace> inOrder =
-        whole.fields().entrySet().stream()
-            .filter(field -> field.getKey().indexOf('/') > 0)
-            .map(field ->
-                CreatedKeyspace.parse(
-                        field.getKey().substring(field.getKey().indexOf('/') + 1),
-                        CatalogEntry.parse(Bytes.utf8(field.getValue())))
-                    .orElseThrow(
-                        () -> new IllegalArgumentException("unreadable " + field.getKey())))
-            .toList();
-    List<KeyspaceShards> records =
-        whole.fields().entrySet().stream()
-            .filter(field -> field.getKey().startsWith(GENERATIONS))
-            .map(field ->
-                KeyspaceShards.parse(
-                        field.getKey().substring(GENERATIONS.length()),
-                        CatalogEntry.parse(Bytes.utf8(field.getValue())))
-                    .orElseThrow(
-                        () -> new IllegalArgumentException("unreadable " + field.getKey())))
-            .toList();
+    List<CreatedKeyspace> inOrder = new ArrayList<>();
+    List<KeyspaceShards> records = new ArrayList<>();
+    for (String name : whole.fields().keySet()) {
+      CatalogEntry entry = CatalogEntry.parse(Bytes.utf8(whole.field(name)));
+      Supplier<IllegalArgumentException> unreadable =
+          () -> new IllegalArgumentException("unreadable " + name);
+      if (name.indexOf('/') > 0) {
+        String keyspace = name.substring(name.indexOf('/') + 1);
+        inOrder.add(CreatedKeyspace.parse(keyspace, entry).orElseThrow(unreadable));
+      }
+      if (name.startsWith(GENERATIONS)) {
+        String id = name.substring(GENERATIONS.length());
+        records.add(KeyspaceShards.parse(id, entry).orElseThrow(unreadable));
+      }
+    }
     CreatedKeyspaces read = of(whole, inOrder).withGenerations(records);
     if (read.equals(NONE)) {
       throw new IllegalArgumentException("no keyspaces: '" + text + "'");

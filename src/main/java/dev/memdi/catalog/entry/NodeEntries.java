@@ -59,19 +59,13 @@ public final class NodeEntries {
 
   /** The entry of a node that is not in the cluster. */
   public static CatalogEntry left(CatalogEntry before, Departure departure, long epochMillis) {
+    CatalogEntry entry = before.with(SINCE, Long.toString(epochMillis));
     if (departure == Departure.REMOVED) {
-      return withoutRemoval(before)
-          .without(AWAY)
-          .with(STATE, GONE)
-          .with(SINCE, Long.toString(epochMillis));
+      return withoutRemoval(entry).without(AWAY).with(STATE, GONE);
     }
-    return before.field(STATE).equals(DRAINING)
-        ? before
-            .with(AWAY, departure == Departure.STOPPED ? YES : DOWN)
-            .with(SINCE, Long.toString(epochMillis))
-        : before
-            .with(STATE, departure == Departure.STOPPED ? RESTARTING : DOWN)
-            .with(SINCE, Long.toString(epochMillis));
+    return isDraining(before)
+        ? entry.with(AWAY, departure == Departure.STOPPED ? YES : DOWN)
+        : entry.with(STATE, departure == Departure.STOPPED ? RESTARTING : DOWN);
   }
 
   /** The entry of a node whose current process has crashed. */

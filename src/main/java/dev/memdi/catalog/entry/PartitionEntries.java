@@ -5,7 +5,6 @@ import dev.memdi.api.LeaderlessKeyspace;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -40,11 +39,7 @@ public final class PartitionEntries {
     return before
         .with(ASSIGNED, String.join(",", assigned))
         .with(FORMER, String.join(",", former))
-        .with(
-            AFTER,
-            after.entrySet().stream()
-                .map(each -> each.getKey() + ":" + each.getValue())
-                .collect(Collectors.joining(",")));
+        .with(AFTER, after, ":");
   }
 
   public static List<String> assigned(CatalogEntry partition) {

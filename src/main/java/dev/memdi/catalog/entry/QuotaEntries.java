@@ -3,6 +3,7 @@ package dev.memdi.catalog.entry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Quota;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -27,15 +28,12 @@ public final class QuotaEntries {
 
   /** The limits that there are. */
   public static CatalogEntry entry(Quota quota) {
-    CatalogEntry entry = CatalogEntry.EMPTY;
-    for (Map.Entry<String, Long> limit :
-        Map.of(BYTES, quota.bytes(), KEYS, quota.keys(), WRITES, quota.writesPerSecond())
-            .entrySet()) {
-      if (limit.getValue() > 0) {
-        entry = entry.with(limit.getKey(), limit.getValue().toString());
-      }
-    }
-    return entry;
+    SortedMap<String, String> limits = new TreeMap<>();
+    limits.put(BYTES, Long.toString(quota.bytes()));
+    limits.put(KEYS, Long.toString(quota.keys()));
+    limits.put(WRITES, Long.toString(quota.writesPerSecond()));
+    limits.values().removeIf("0"::equals);
+    return new CatalogEntry(limits);
   }
 
   static Quota quota(CatalogEntry entry) {

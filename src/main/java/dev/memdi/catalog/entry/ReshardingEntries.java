@@ -10,10 +10,7 @@ import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.config.ClusterSettings;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The entries with the {@link ReshardingRecord} of keyspaces. Most keyspaces have none. */
@@ -108,7 +105,9 @@ public final class ReshardingEntries {
         Boolean.parseBoolean(entry.field("manual")),
         entry.number("postponed-until"),
         new ReshardingRecord.Failures(
-            (int) entry.number("failures"), entry.field("failure"), largeShards(entry)),
+            (int) entry.number("failures"),
+            entry.field("failure"),
+            entry.pairs("large-shards", LARGE_SHARD)),
         entry.field("pause").isEmpty() ? Optional.empty() : Optional.of(entry.number("pause")),
         new ReshardingRecord.Progress(
             entry.number("copied"),
@@ -117,15 +116,6 @@ public final class ReshardingEntries {
             entry.field("obstacle"),
             entry.field("warning"),
             (int) entry.number("missing-nodes")));
-  }
-
-  private static SortedMap<Integer, Integer> largeShards(CatalogEntry entry) {
-    SortedMap<Integer, Integer> shards = new TreeMap<>();
-    LARGE_SHARD
-        .matcher(entry.field("large-shards"))
-        .results()
-        .forEach(it -> shards.put(Integer.valueOf(it.group(1)), Integer.valueOf(it.group(2))));
-    return shards;
   }
 
   /** The most nodes that any keyspace lacks for a resharding that is due. */
@@ -171,10 +161,6 @@ public final class ReshardingEntries {
   private static Operation.Change change(
       ClusterCatalog catalog, Key key, CatalogEntry before, ReshardingRecord state) {
     ReshardingRecord.Progress progress = state.progress();
-    String largeShards =
-        state.failures().largeShards().entrySet().stream()
-            .map(it -> it.getKey() + ":" + it.getValue())
-            .collect(Collectors.joining(","));
     CatalogEntry entry =
         before
             .with("target", Integer.toString(state.target()))
@@ -182,7 +168,7 @@ public final class ReshardingEntries {
             .with("postponed-until", Long.toString(state.postponedUntil()))
             .with("failures", Integer.toString(state.failures().count()))
             .with("failure", state.failures().last())
-            .with("large-shards", largeShards)
+            .with("large-shards", state.failures().largeShards(), ":")
             .with("pause", state.pauseMillis().map(Object::toString).orElse(""))
             .with("copied", Long.toString(progress.copied()))
             .with("total", Long.toString(progress.total()))

@@ -1,7 +1,6 @@
 package dev.memdi.catalog.rebuild;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.ClusterView;
 import dev.memdi.catalog.entry.CatalogCodec;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.UserEntries;
@@ -27,12 +26,7 @@ final class BorrowedUsers {
       CatalogStatusQuery.Context around, UserFeed feed) {
     return TimedActor.setup((context, timers) -> {
       timers.startSingleTimer(OVER, LASTS);
-      for (ClusterView.Node node : around.reached()) {
-        around
-            .nodes()
-            .apply(node.address())
-            .tell(new GenerationMessage.ReadCache(context.getSelf()));
-      }
+      around.ask(around.reached(), _ -> new GenerationMessage.ReadCache(context.getSelf()));
       return collecting(ClusterCatalog.NONE, feed);
     });
   }

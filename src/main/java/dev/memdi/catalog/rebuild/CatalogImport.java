@@ -1,8 +1,6 @@
 package dev.memdi.catalog.rebuild;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.Condition;
-import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.catalog.entry.CatalogEntry;
@@ -60,9 +58,7 @@ public final class CatalogImport {
             .entry(ClusterCatalog.CLUSTER)
             .with("id", id)
             .with(ClusterCatalog.GENERATION, Integer.toString(generation));
-    writes.add(
-        new Operation.Set(
-            ClusterCatalog.CLUSTER, cluster.toBytes(), Expiry.NEVER, Condition.ABSENT));
+    writes.add(ClusterCatalog.setIfAbsent(ClusterCatalog.CLUSTER, cluster));
     return writes;
   }
 }

@@ -7,6 +7,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.catalog.entry.CatalogCodec;
+import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.routing.Administration.Verdict;
@@ -14,13 +15,11 @@ import dev.memdi.routing.Router;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -132,11 +131,6 @@ final class CatalogRebuild extends TimedActor<CatalogRebuild.Command> {
     };
   }
 
-  private void ask(
-      Collection<ClusterView.Node> nodes, Function<NodeId, GenerationMessage.Question> question) {
-    nodes.forEach(node -> around.nodes().apply(node.address()).tell(question.apply(node.id())));
-  }
-
   private void begin(Phase next) {
     phase = next;
     timers.startSingleTimer(Timeout.class, new Timeout(next), next.lasts);
@@ -193,7 +187,7 @@ final class CatalogRebuild extends TimedActor<CatalogRebuild.Command> {
     }
     plan = Optional.of(RebuildPlan.of(states.values(), around.clock().epochMillis()));
     begin(Phase.PREPARE);
-    ask(answering(), node -> new GenerationMessage.Prepare(node, generation(), answers));
+    around.ask(answering(), node -> new GenerationMessage.Prepare(node, generation(), answers));
     return this;
   }
 
@@ -213,24 +207,18 @@ final class CatalogRebuild extends TimedActor<CatalogRebuild.Command> {
     }
     begin(Phase.READ);
     NodeId source = plan.orElseThrow().source().node();
-    ask(
+    around.ask(
         around.reached().stream().filter(node -> node.id().equals(source)).toList(),
         node -> new GenerationMessage.ReadCache(answers));
     return this;
   }
 
   private Behavior<Command> bootstrap(Bytes content) {
+    NodeId self = around.self();
+    String id = self.name() + "/" + Long.toHexString(self.incarnation()) + "/" + generation();
     try {
-      writes.addAll(
-          CatalogImport.writes(
-              CatalogCodec.decode(content),
-              generation(),
-              around.self().name()
-                  + "/"
-                  + Long.toHexString(around.self().incarnation())
-                  + "/"
-                  + generation(),
-              around.clock().epochMillis()));
+      ClusterCatalog cached = CatalogCodec.decode(content);
+      writes.addAll(CatalogImport.writes(cached, generation(), id, around.clock().epochMillis()));
     } catch (IOException e) {
       return fail("the newest cached catalog is damaged: " + e.getMessage());
     }
@@ -241,7 +229,7 @@ final class CatalogRebuild extends TimedActor<CatalogRebuild.Command> {
             .map(node -> new CreatedKeyspace.InitialVoter(node.id(), node.address()))
             .toList();
     begin(Phase.BOOTSTRAP);
-    ask(
+    around.ask(
         answering(),
         node -> new GenerationMessage.Bootstrap(node, generation(), initialVoters, answers));
     return this;

@@ -56,6 +56,10 @@ final class CatalogStatusQuery extends Actor<CatalogStatusQuery.Command> {
     List<ClusterView.Node> reached() {
       return view.nodes().stream().filter(node -> view.reaches(node.id())).toList();
     }
+
+    void ask(List<ClusterView.Node> asked, Function<NodeId, GenerationMessage.Question> question) {
+      asked.forEach(node -> nodes.apply(node.address()).tell(question.apply(node.id())));
+    }
   }
 
   /**
@@ -100,9 +104,7 @@ final class CatalogStatusQuery extends Actor<CatalogStatusQuery.Command> {
     this.whenDone = whenDone;
     ActorRef<GenerationMessage.Answer> replies =
         context.messageAdapter(GenerationMessage.Answer.class, Answered::new);
-    for (ClusterView.Node node : around.reached()) {
-      around.nodes().apply(node.address()).tell(new GenerationMessage.Ask(0, replies));
-    }
+    around.ask(around.reached(), _ -> new GenerationMessage.Ask(0, replies));
     around.running().ifPresentOrElse(this::askCatalog, () -> answers = Optional.of(false));
   }
 

@@ -89,8 +89,8 @@ class KeyspaceChangesTest {
             .cluster();
     return new KeyspaceChanges(
         cluster,
-        () -> catalogState.get(),
-        CatalogClients.of(router, CatalogClients.ahead(catalog().entries()), timeout),
+        CatalogClients.of(
+            router, CatalogClients.ahead(catalog().entries()), () -> catalogState.get(), timeout),
         settings,
         engines);
   }

@@ -55,7 +55,7 @@ class PlacementViewTest {
     }
     ClusterCatalog catalog =
         ClusterCatalog.NONE.after(new Changes(0, 1, 1 + entries.length, false, events));
-    return PlacementView.of(catalog, CLUSTER, usage, TestCatalogs.carts(2));
+    return new PlacementView(catalog, CLUSTER, usage, TestCatalogs.carts(2)).placement();
   }
 
   /** Node c has no shard any more, and a partition has these nodes. */

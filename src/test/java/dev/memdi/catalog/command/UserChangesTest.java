@@ -6,7 +6,6 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.MachineClock;
 import dev.memdi.access.ChangedCategories;
 import dev.memdi.access.UserRules;
-import dev.memdi.api.CatalogState;
 import dev.memdi.api.Operation;
 import dev.memdi.api.admin.AdminCommand.ChangeUser;
 import dev.memdi.catalog.entry.CatalogEntry;
@@ -19,7 +18,6 @@ import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -44,9 +42,7 @@ class UserChangesTest {
 
   private Verdict change(String name, List<String> rules) {
     CatalogClient client = CatalogClients.of(router, CatalogClients.AHEAD, TIMEOUT);
-    var noOtherNodes = new CatalogState(true, 0, List.of(), List.of());
-    var spread = new CatalogSpread(() -> CompletableFuture.completedFuture(noOtherNodes), client);
-    return new UserChanges(client, spread, new MachineClock(), inFlight, live)
+    return new UserChanges(client, new MachineClock(), inFlight, live)
         .change(new ChangeUser(name, rules, ChangeUser.Expected.ANY))
         .toCompletableFuture()
         .join();
