@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -68,29 +69,22 @@ public final class Aggregation {
     this.budget = budget;
     documents = new DocumentRows(index, query, plan, text.returnsArrays());
     columns = documents.columns();
+    ToIntFunction<Bytes> input = name -> column(name, false);
+    boolean isFiltered = false;
     for (int at = 0; at < plan.steps().size(); at++) {
       switch (plan.steps().get(at)) {
         case AggregatePlan.Load load ->
             load.fields().forEach(field -> documents.load(field.source(), field.name()));
         case AggregatePlan.Apply apply -> stages.add(apply(apply));
-        case AggregatePlan.Filter filter -> stages.add(filter(compile(filter.expression())));
-        case AggregatePlan.Limit limit ->
-            stages.add(
-                limit(
-                    limit,
-                    at,
-                    plan.steps().stream()
-                        .limit(at)
-                        .anyMatch(AggregatePlan.Filter.class::isInstance)));
+        case AggregatePlan.Filter filter -> {
+          stages.add(filter(compile(filter.expression())));
+          isFiltered = true;
+        }
+        case AggregatePlan.Limit limit -> stages.add(limit(limit, at, isFiltered));
         case AggregatePlan.SortBy sort ->
-            stages.add(
-                new SortStage(
-                    sort.keys(),
-                    name -> column(name, false),
-                    plan.sortedRows(at, sort.max()),
-                    budget));
+            stages.add(new SortStage(sort.keys(), input, plan.sortedRows(at, sort.max()), budget));
         case AggregatePlan.GroupBy groupBy -> {
-          GroupStage group = new GroupStage(groupBy, name -> column(name, false), budget, random);
+          GroupStage group = new GroupStage(groupBy, input, budget, random);
           stages.add(group);
           columns = group.output();
           isGrouped = true;
@@ -212,7 +206,7 @@ public final class Aggregation {
   }
 
   private Function<Datum[], Datum> compile(Bytes expression) {
-    return RowExpression.compile(expression, parameters, name -> column(name, true), budget);
+    return new RowExpression(expression, parameters, name -> column(name, true), budget).compile();
   }
 
   private int column(Bytes name, boolean forExpression) {

@@ -35,7 +35,7 @@ public final class DocumentFilter {
     condition =
         definition
             .filter()
-            .map(text -> RowExpression.compile(text, Map.of(), this::column, budget))
+            .map(text -> new RowExpression(text, Map.of(), this::column, budget).compile())
             .orElse(_ -> Datum.of(true));
   }
 

@@ -160,15 +160,8 @@ public final class HybridPlan {
   /** A range is the filter of a search for the nearest. */
   public QueryText vectorQuery() {
     String ef = efRuntime > 0 ? " EF_RUNTIME " + efRuntime : "";
-    Bytes knn =
-        text(
-            "*=>[KNN " + Math.min(nearest, window) + " ",
-            field,
-            " ",
-            vector,
-            ef + " AS ",
-            DISTANCE,
-            "]");
+    int count = Math.min(nearest, window);
+    Bytes knn = text("*=>[KNN ", count, " ", field, " ", vector, ef, " AS ", DISTANCE, "]");
     var modifiers =
         new QueryModifiers(
             textQuery().modifiers().language(), List.of(), List.of(), Proximity.ANY, vectorFilters);

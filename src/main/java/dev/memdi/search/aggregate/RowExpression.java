@@ -30,7 +30,7 @@ final class RowExpression {
   private int at;
   private int operands;
 
-  private RowExpression(
+  RowExpression(
       Bytes text,
       Map<Bytes, Bytes> parameters,
       ToIntFunction<Bytes> columns,
@@ -41,15 +41,10 @@ final class RowExpression {
     this.columns = columns;
   }
 
-  static Function<Datum[], Datum> compile(
-      Bytes text,
-      Map<Bytes, Bytes> parameters,
-      ToIntFunction<Bytes> columns,
-      AggregateBudget budget) {
-    RowExpression parser = new RowExpression(text, parameters, columns, budget);
-    Function<Datum[], Datum> whole = parser.expression(0, 0);
-    if (parser.at < text.length()) {
-      throw parser.error("expected an operator");
+  Function<Datum[], Datum> compile() {
+    Function<Datum[], Datum> whole = expression(0, 0);
+    if (at < text.length()) {
+      throw error("expected an operator");
     }
     return whole;
   }

@@ -373,12 +373,7 @@ final class QueryParser {
       return field == null ? NONE : new QueryNode.Tag(field, field.tag(pattern), Match.PATTERN);
     }
     boolean isSuffix = in.takeAdjacent('*');
-    Bytes text;
-    if (in.isQuoted()) {
-      text = in.quotedTag();
-    } else {
-      text = in.value("{}|*", "a tag");
-    }
+    Bytes text = in.isQuoted() ? in.quotedTag() : in.value("{}|*", "a tag");
     Match match = match(text, isSuffix);
     if (field != null && text.isEmpty()) {
       indexingEmpty(List.of(field));

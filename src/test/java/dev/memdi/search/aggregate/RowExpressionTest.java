@@ -27,7 +27,7 @@ class RowExpressionTest {
     };
     List<String> names = List.of("n", "t", "missing", "none");
     Datum result =
-        RowExpression.compile(
+        new RowExpression(
                 Bytes.utf8(text),
                 Map.of(
                     Bytes.utf8("p"),
@@ -36,6 +36,7 @@ class RowExpressionTest {
                     Bytes.utf8("x".repeat(10_000))),
                 name -> Math.max(0, names.indexOf(name.utf8())),
                 new AggregateBudget(1 << 20, _ -> true, () -> false))
+            .compile()
             .apply(row);
     return AggregationTest.show(result.reply());
   }
