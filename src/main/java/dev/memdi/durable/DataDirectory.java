@@ -2,11 +2,9 @@ package dev.memdi.durable;
 
 import dev.memdi.api.KeyspaceLayout;
 import dev.memdi.durable.disk.Disk;
-import dev.memdi.durable.disk.SmallFile;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -56,11 +54,11 @@ public final class DataDirectory {
   private static final String SHARDS = "shards";
 
   private final String place;
-  private final SmallFile file;
+  private final Note file;
 
   public DataDirectory(Disk disk) {
     this.place = disk.place();
-    this.file = new SmallFile(disk, FILE);
+    this.file = Note.inFile(disk, FILE);
   }
 
   /** Whether a node has used that directory before. */
@@ -220,7 +218,7 @@ public final class DataDirectory {
    * Also empty if a power failure lost the content that an earlier version wrote, but not the file.
    */
   private Optional<Properties> read() throws IOException {
-    String text = new String(file.read(), StandardCharsets.UTF_8).replace("\0", "");
+    String text = file.read().replace("\0", "");
     if (text.isBlank()) {
       return Optional.empty();
     }
@@ -237,6 +235,6 @@ public final class DataDirectory {
     mine.remove(SHARDS);
     StringWriter text = new StringWriter();
     mine.store(text, "Whose data this is.");
-    file.write(text.toString().getBytes(StandardCharsets.UTF_8));
+    file.write(text.toString());
   }
 }

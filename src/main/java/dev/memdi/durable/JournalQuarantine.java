@@ -1,5 +1,6 @@
 package dev.memdi.durable;
 
+import dev.memdi.durable.disk.PerSystem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
@@ -12,8 +13,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.actor.typed.Extension;
-import org.apache.pekko.actor.typed.ExtensionId;
 
 /**
  * Quarantines damaged logs in a journal that is not memdi's own, such as one in PostgreSQL. The log
@@ -32,18 +31,8 @@ public final class JournalQuarantine {
     static final Ids FIRST = new Ids(0, 0, false);
   }
 
-  private static final class Holder implements Extension {
-    final AtomicReference<Optional<JournalQuarantine>> loaded =
-        new AtomicReference<>(Optional.empty());
-  }
-
-  private static final ExtensionId<Holder> HOLDER =
-      new ExtensionId<>() {
-        @Override
-        public Holder createExtension(ActorSystem<?> system) {
-          return new Holder();
-        }
-      };
+  private static final PerSystem<AtomicReference<Optional<JournalQuarantine>>> LOADED =
+      new PerSystem<>(_ -> new AtomicReference<>(Optional.empty()));
 
   private final ActorSystem<?> system;
   private final DurableLog.Plugins plugins;
@@ -62,17 +51,21 @@ public final class JournalQuarantine {
   public static void load(ActorSystem<?> system, DurableLog.Plugins plugins, String node)
       throws IOException {
     Note note = JournalNote.of(system, plugins, node, "quarantine");
-    HOLDER.apply(system).loaded.set(Optional.of(new JournalQuarantine(system, plugins, note)));
+    loaded(system).set(Optional.of(new JournalQuarantine(system, plugins, note)));
   }
 
   /** The quarantine of a log; empty if none was loaded for this actor system. */
   static Optional<LogQuarantine> of(ActorSystem<?> system, String name) {
-    return HOLDER.apply(system).loaded.get().map(all -> all.new OfLog(name));
+    return loaded(system).get().map(all -> all.new OfLog(name));
   }
 
   /** The persistence id under which a log is stored now. */
   static String idOf(ActorSystem<?> system, String name) {
-    return id(name, HOLDER.apply(system).loaded.get().map(all -> all.ids(name).current).orElse(0));
+    return id(name, loaded(system).get().map(all -> all.ids(name).current).orElse(0));
+  }
+
+  private static AtomicReference<Optional<JournalQuarantine>> loaded(ActorSystem<?> system) {
+    return LOADED.of(system.classicSystem());
   }
 
   private static String id(String name, int number) {

@@ -4,7 +4,6 @@ import com.github.luben.zstd.util.Native;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -102,12 +101,10 @@ public final class Zstandard {
 
   private static void delete(Path unpacked) throws IOException {
     if (Files.isDirectory(unpacked)) {
-      List<Path> left;
       try (Stream<Path> files = Files.list(unpacked)) {
-        left = files.toList();
-      }
-      for (Path file : left) {
-        Files.delete(file);
+        for (Path file : files.toList()) {
+          Files.delete(file);
+        }
       }
       Files.delete(unpacked);
     }

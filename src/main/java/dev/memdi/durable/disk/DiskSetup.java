@@ -1,6 +1,7 @@
 package dev.memdi.durable.disk;
 
 import java.nio.file.Path;
+import java.util.Optional;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.setup.Setup;
 
@@ -21,14 +22,13 @@ public final class DiskSetup extends Setup {
     this.stamps = stamps;
   }
 
+  static Optional<DiskSetup> of(ActorSystem system) {
+    return system.settings().setup().get(DiskSetup.class);
+  }
+
   /** The stamps for events and snapshots of an actor system. */
   public static Stamps stamps(ActorSystem system) {
-    return system
-        .settings()
-        .setup()
-        .get(DiskSetup.class)
-        .map(setup -> setup.stamps)
-        .orElse(Stamps.OF_PEKKO);
+    return of(system).map(setup -> setup.stamps).orElse(Stamps.OF_PEKKO);
   }
 
   public Opener opener() {

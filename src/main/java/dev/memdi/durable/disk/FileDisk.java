@@ -311,12 +311,10 @@ public final class FileDisk implements Disk {
 
   private static void deleteAll(Path directory) throws IOException {
     if (Files.isDirectory(directory)) {
-      List<Path> content;
       try (Stream<Path> files = Files.list(directory)) {
-        content = files.toList();
-      }
-      for (Path file : content) {
-        Files.delete(file);
+        for (Path file : files.toList()) {
+          Files.delete(file);
+        }
       }
       Files.delete(directory);
     }

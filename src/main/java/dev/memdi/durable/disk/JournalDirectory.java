@@ -8,10 +8,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.actor.Extension;
 import org.apache.pekko.dispatch.Dispatchers;
 
 /**
@@ -27,6 +24,8 @@ public final class JournalDirectory {
   static final String JOURNAL = "journal-";
   static final String SNAPSHOT = "snapshot-";
 
+  private static final PerSystem<Directories> DIRECTORIES = new PerSystem<>(Directories::new);
+
   private JournalDirectory() {}
 
   /**
@@ -37,7 +36,7 @@ public final class JournalDirectory {
    *     next call tries again
    */
   public static Disk open(ActorSystem system, Path path) throws IOException {
-    return Directories.ID.get(system).open(path.toAbsolutePath().normalize());
+    return DIRECTORIES.of(system).open(path.toAbsolutePath().normalize());
   }
 
   /** Whether a file of that name belongs to the journal. */
@@ -50,9 +49,7 @@ public final class JournalDirectory {
     return file.startsWith(SNAPSHOT);
   }
 
-  private static final class Directories implements Extension {
-    static final Id ID = new Id();
-
+  private static final class Directories {
     private final ActorSystem system;
     private final Map<Path, Disk> open = new TreeMap<>();
 
@@ -66,13 +63,7 @@ public final class JournalDirectory {
       if (known != null) {
         return known;
       }
-      DiskSetup.Opener opener =
-          system
-              .settings()
-              .setup()
-              .get(DiskSetup.class)
-              .map(DiskSetup::opener)
-              .orElse(this::openFiles);
+      DiskSetup.Opener opener = DiskSetup.of(system).map(DiskSetup::opener).orElse(this::openFiles);
       Disk opened = new SharedDisk(opener.open(path), this::afterPause);
       open.put(path, opened);
       return opened;
@@ -106,13 +97,6 @@ public final class JournalDirectory {
         }
       }
       open.clear();
-    }
-  }
-
-  private static final class Id extends AbstractExtensionId<Directories> {
-    @Override
-    public Directories createExtension(ExtendedActorSystem system) {
-      return new Directories(system);
     }
   }
 }

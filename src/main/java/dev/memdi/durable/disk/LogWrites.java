@@ -1,20 +1,11 @@
 package dev.memdi.durable.disk;
 
-import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.actor.Extension;
 import org.jspecify.annotations.Nullable;
 
 /** Tells one observer of the writes of all logs of a node, whatever journal stores them. */
-public final class LogWrites implements Extension {
-  private static final AbstractExtensionId<LogWrites> ID =
-      new AbstractExtensionId<>() {
-        @Override
-        public LogWrites createExtension(ExtendedActorSystem system) {
-          return new LogWrites();
-        }
-      };
+public final class LogWrites {
+  private static final PerSystem<LogWrites> INSTANCE = new PerSystem<>(_ -> new LogWrites());
 
   /** Is called by the threads that write, so it must not block. */
   public interface Observer {
@@ -64,7 +55,7 @@ public final class LogWrites implements Extension {
   private volatile Observer observer = new Unobserved();
 
   public static LogWrites of(ActorSystem system) {
-    return ID.get(system);
+    return INSTANCE.of(system);
   }
 
   public void observeBy(Observer only) {

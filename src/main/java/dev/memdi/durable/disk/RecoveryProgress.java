@@ -5,10 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.actor.Extension;
 
 /**
  * How far one log has been read into its replica. The snapshot store, the journal and the replica
@@ -51,7 +48,8 @@ public final class RecoveryProgress {
     }
   }
 
-  private static final Id ID = new Id();
+  private static final PerSystem<Map<String, RecoveryProgress>> FOLLOWED =
+      new PerSystem<>(_ -> new ConcurrentHashMap<>());
 
   private volatile Step step;
 
@@ -70,7 +68,7 @@ public final class RecoveryProgress {
 
   /** The logs that replicas are reading, by their persistence ids. */
   public static Map<String, RecoveryProgress> followed(ActorSystem system) {
-    return ID.get(system).known;
+    return FOLLOWED.of(system);
   }
 
   public void at(Phase phase, long done, long total) {
@@ -79,14 +77,5 @@ public final class RecoveryProgress {
 
   public Step step() {
     return step;
-  }
-
-  private record Logs(Map<String, RecoveryProgress> known) implements Extension {}
-
-  private static final class Id extends AbstractExtensionId<Logs> {
-    @Override
-    public Logs createExtension(ExtendedActorSystem system) {
-      return new Logs(new ConcurrentHashMap<>());
-    }
   }
 }

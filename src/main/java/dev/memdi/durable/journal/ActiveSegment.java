@@ -18,14 +18,14 @@ final class ActiveSegment {
   private long gatheredAt;
   private long forced;
 
-  ActiveSegment(
-      Segment segment, SegmentIndex index, DiskFile file, long capacity, long end, long forced) {
+  /** Everything before {@code end} is synced already. */
+  ActiveSegment(Segment segment, SegmentIndex index, DiskFile file, long capacity, long end) {
     this.segment = segment;
     this.index = index;
     this.file = file;
     this.capacity = capacity;
     this.gatheredAt = end;
-    this.forced = forced;
+    this.forced = end;
   }
 
   Segment segment() {
@@ -60,8 +60,8 @@ final class ActiveSegment {
 
   /** Appends the events of one atomic write. */
   RecordHeader append(EventsCodec.Encoded events, long previous) throws IOException {
-    var head =
-        head(
+    RecordHeader placed =
+        putHead(
             RecordHeader.Kind.EVENTS,
             events.body().size(),
             events.crc(),
@@ -69,32 +69,30 @@ final class ActiveSegment {
             previous,
             events.first(),
             events.last());
-    RecordHeader placed = put(head);
     if (gathered.size() + events.body().size() > GATHERED) {
       write();
       file.write(ByteBuffer.wrap(events.body().array(), 0, events.body().size()), gatheredAt);
       gatheredAt += events.body().size();
-      gathered.putRaw(ZEROS, 0, (int) (Frames.aligned(gatheredAt) - gatheredAt));
     } else {
       gathered.putRaw(events.body().array(), 0, events.body().size());
-      pad();
     }
+    pad();
     return placed;
   }
 
   RecordHeader appendState(String id, long highest, long deletedTo) {
-    RecordHeader placed = put(head(RecordHeader.Kind.STATE, 0, 0, id, deletedTo, highest, highest));
+    RecordHeader placed = putHead(RecordHeader.Kind.STATE, 0, 0, id, deletedTo, highest, highest);
     pad();
     return placed;
   }
 
   /** Records that everything so far was synced, unless a record has that already. */
   void appendForced() {
-    put(head(RecordHeader.Kind.FORCED, 0, 0, "", 0, 0, 0));
+    putHead(RecordHeader.Kind.FORCED, 0, 0, "", 0, 0, 0);
     pad();
   }
 
-  private RecordHeader head(
+  private RecordHeader putHead(
       RecordHeader.Kind kind,
       int bodyLength,
       int bodyCrc,
@@ -102,24 +100,13 @@ final class ActiveSegment {
       long previous,
       long first,
       long last) {
-    return new RecordHeader(kind, end(), 0, bodyLength, bodyCrc, forced, id, previous, first, last);
-  }
-
-  private RecordHeader put(RecordHeader head) {
-    int before = gathered.size();
+    long at = end();
+    var head =
+        new RecordHeader(kind, at, 0, bodyLength, bodyCrc, forced, id, previous, first, last);
     Frames.putHead(gathered, segment.salt(), head);
-    int metaLength = gathered.size() - before - Frames.FIXED;
+    int metaLength = (int) (end() - at) - Frames.FIXED;
     return new RecordHeader(
-        head.kind(),
-        head.offset(),
-        metaLength,
-        head.bodyLength(),
-        head.bodyCrc(),
-        head.forcedUpTo(),
-        head.id(),
-        head.previous(),
-        head.first(),
-        head.last());
+        kind, at, metaLength, bodyLength, bodyCrc, forced, id, previous, first, last);
   }
 
   private void pad() {

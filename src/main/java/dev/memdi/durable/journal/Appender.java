@@ -178,7 +178,7 @@ final class Appender {
         begun -> {
           active = begun;
           markedUpTo = begun.forced();
-          catalog.get().begin(begun.segment());
+          catalog.get().load(begun.segment());
           SegmentFiles.step(failed, next);
         },
         failed);

@@ -87,7 +87,7 @@ final class JournalRecovery {
       files.after(seal.file.force(), failed, next);
     } else if (tail != null && index != null) {
       rewrite(tail.file, tail.forced, tail.cut);
-      var last = new ActiveSegment(tail.segment, index, tail.file, tail.cut, tail.cut, tail.cut);
+      var last = new ActiveSegment(tail.segment, index, tail.file, tail.cut, tail.cut);
       files.seal(last, () -> {}, next, failed);
     } else {
       next.go();
@@ -200,7 +200,7 @@ final class JournalRecovery {
     long to = trailer < 0 ? source.size() : trailer;
     // A trailer is written only after all records are synced.
     boolean last = mayBeOpen && trailer < 0;
-    SegmentScan scan = SegmentScan.of(source, header.salt(), SegmentHeader.BYTES, to, last);
+    SegmentScan scan = SegmentScan.of(source, header.salt(), to, last);
     // Only the last segment may have been active when the process stopped.
     long cut = last ? dataEnd(scan, scan.cut()) : dataEnd(scan, scan.end());
     if (last && scan.heads().isEmpty() && cut == SegmentHeader.BYTES) {

@@ -1,15 +1,13 @@
 package dev.memdi.durable.journal;
 
+import dev.memdi.durable.disk.PerSystem;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
-import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.actor.Extension;
 
 /**
  * Decides when a pass over a snapshot pauses, so that clients get the cores and the disk. It pauses
@@ -82,20 +80,14 @@ public final class Pace {
   }
 
   /** The counters of a node's work for clients. */
-  public static final class Load implements Extension {
-    private static final AbstractExtensionId<Load> ID =
-        new AbstractExtensionId<>() {
-          @Override
-          public Load createExtension(ExtendedActorSystem system) {
-            return new Load();
-          }
-        };
+  public static final class Load {
+    private static final PerSystem<Load> INSTANCE = new PerSystem<>(_ -> new Load());
 
     final AtomicLong journalBytes = new AtomicLong();
     private volatile LongSupplier requests = () -> 0;
 
     public static Load of(ActorSystem system) {
-      return ID.get(system);
+      return INSTANCE.of(system);
     }
 
     public void countRequestsBy(LongSupplier counter) {

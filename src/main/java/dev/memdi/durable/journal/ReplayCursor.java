@@ -75,10 +75,10 @@ final class ReplayCursor {
 
   /** Scans the records themselves, since their part of the index is damaged. */
   private RecordIndex search(ReplayPlan.Part searched) throws IOException {
-    long end = Footer.dataEnd(searched.source(), searched.salt());
+    long salt = searched.segment().salt();
+    long end = Footer.dataEnd(searched.source(), salt);
     long to = end < 0 ? searched.source().size() : end;
-    SegmentScan scan =
-        SegmentScan.of(searched.source(), searched.salt(), SegmentHeader.BYTES, to, false);
+    SegmentScan scan = SegmentScan.of(searched.source(), salt, to, false);
     RecordIndex found = new RecordIndex();
     scan.heads().stream()
         .filter(head -> head.kind() == RecordHeader.Kind.EVENTS && head.id().equals(plan.id()))
@@ -133,11 +133,11 @@ final class ReplayCursor {
     /** The window for a part of a replay. */
     ReadAheadWindow of(ReplayPlan.Part part) throws IOException {
       if (part.live() != null) { // it may be written to, so what was read before may be outdated
-        return new ReadAheadWindow(part.source(), part.salt());
+        return new ReadAheadWindow(part.source(), part.segment().salt());
       }
       ReadAheadWindow known = window;
       if (known == null || !part.source().equals(source)) {
-        known = new ReadAheadWindow(part.source(), part.salt(), BYTES);
+        known = new ReadAheadWindow(part.source(), part.segment().salt(), BYTES);
         source = part.source();
         window = known;
       }

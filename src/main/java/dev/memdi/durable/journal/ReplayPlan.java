@@ -14,12 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ReplayPlan(String id, long after, long to, List<Part> parts) {
   /** The events in one segment; has entries if the segment has no index on disk. */
-  record Part(
-      Segment segment,
-      Source source,
-      long salt,
-      Footer.Summary summary,
-      @Nullable RecordIndex live) {}
+  record Part(Segment segment, Source source, Footer.Summary summary, @Nullable RecordIndex live) {}
 
   /** Locates the events, and keeps their segments open until {@link #release}. */
   static ReplayPlan of(JournalRequest.Plan plan, SegmentCatalog catalog) {
@@ -36,13 +31,8 @@ record ReplayPlan(String id, long after, long to, List<Part> parts) {
       Footer.Summary summary = segment.summary(id);
       if (summary != null) {
         segment.retain();
-        parts.add(
-            new Part(
-                segment,
-                segment.source(),
-                segment.salt(),
-                summary,
-                run == null ? null : run.entries.copy()));
+        RecordIndex entries = run == null ? null : run.entries.copy();
+        parts.add(new Part(segment, segment.source(), summary, entries));
       }
     }
     return new ReplayPlan(id, after, to, parts);

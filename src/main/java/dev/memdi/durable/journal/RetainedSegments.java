@@ -1,11 +1,9 @@
 package dev.memdi.durable.journal;
 
+import dev.memdi.durable.disk.PerSystem;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.actor.Extension;
 
 /**
  * How much of the journal can't be deleted because of one persistence id. All ids write into the
@@ -14,12 +12,15 @@ import org.apache.pekko.actor.Extension;
  * retains much should save a snapshot and delete its events.
  */
 public final class RetainedSegments {
+  private static final PerSystem<Map<String, RetainedSegments>> KNOWN =
+      new PerSystem<>(_ -> new ConcurrentHashMap<>());
+
   private volatile long bytes;
   private volatile int ids = 1;
 
   /** The value for a persistence id of that actor system; returns the same object at each call. */
   public static RetainedSegments by(String persistenceId, ActorSystem system) {
-    return Logs.ID.get(system).of(persistenceId);
+    return KNOWN.of(system).computeIfAbsent(persistenceId, _ -> new RetainedSegments());
   }
 
   /**
@@ -44,28 +45,11 @@ public final class RetainedSegments {
 
   /** Updates the shares, when the journal of that actor system has filled a segment. */
   public static void tell(Map<String, Long> shares, ActorSystem system) {
-    Logs.ID.get(system).known.values().forEach(RetainedSegments::settled);
+    KNOWN.of(system).values().forEach(RetainedSegments::settled);
     shares.forEach((id, share) -> {
       RetainedSegments one = by(id, system);
       one.ids = shares.size();
       one.bytes = share;
     });
-  }
-
-  private static final class Logs implements Extension {
-    static final Id ID = new Id();
-
-    private final Map<String, RetainedSegments> known = new ConcurrentHashMap<>();
-
-    RetainedSegments of(String persistenceId) {
-      return known.computeIfAbsent(persistenceId, _ -> new RetainedSegments());
-    }
-  }
-
-  private static final class Id extends AbstractExtensionId<Logs> {
-    @Override
-    public Logs createExtension(ExtendedActorSystem system) {
-      return new Logs();
-    }
   }
 }

@@ -158,10 +158,6 @@ final class SegmentCatalog {
     }
   }
 
-  void begin(Segment segment) {
-    segments.put(segment.number(), segment);
-  }
-
   /** Adds a record of the active segment. */
   void append(Segment segment, SegmentIndex index, RecordHeader head) {
     index.add(head);

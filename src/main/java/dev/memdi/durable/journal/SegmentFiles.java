@@ -94,8 +94,7 @@ final class SegmentFiles {
                         var index = new SegmentIndex();
                         long start = SegmentHeader.BYTES;
                         var segment = new Segment(header, file, index, start);
-                        begun.accept(
-                            new ActiveSegment(segment, index, file, capacity, start, start));
+                        begun.accept(new ActiveSegment(segment, index, file, capacity, start));
                       }));
         });
   }
@@ -172,16 +171,11 @@ final class SegmentFiles {
           DiskFile file = disk.open(broken.file().name());
           segment.replace(file);
           segment.dataEnd(end);
-          SegmentScan scan =
-              SegmentScan.of(segment.source(), segment.salt(), SegmentHeader.BYTES, end, false);
+          SegmentScan scan = SegmentScan.of(segment.source(), segment.salt(), end, false);
           if (!scan.bad().isEmpty()) {
             segment.setDamaged();
           }
-          seal(
-              new ActiveSegment(segment, broken.index(), file, end, end, end),
-              () -> {},
-              next,
-              failed);
+          seal(new ActiveSegment(segment, broken.index(), file, end, end), () -> {}, next, failed);
         });
   }
 

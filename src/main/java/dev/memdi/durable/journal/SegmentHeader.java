@@ -1,9 +1,9 @@
 package dev.memdi.durable.journal;
 
+import dev.memdi.api.jdk.Digests;
 import dev.memdi.durable.disk.Source;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,8 +55,6 @@ record SegmentHeader(long number, long salt) {
   }
 
   private static int crc(ByteBuffer copy) {
-    CRC32C crc = new CRC32C();
-    crc.update(copy.slice(0, CHECKED));
-    return (int) crc.getValue();
+    return Digests.crc32c(copy.array(), copy.arrayOffset(), CHECKED);
   }
 }

@@ -95,7 +95,7 @@ public final class SegmentInspection {
     }
     boolean open = mayBeOpen && trailer < 0;
     long end = trailer < 0 ? source.size() : trailer;
-    SegmentScan scan = SegmentScan.of(source, salt, SegmentHeader.BYTES, end, open);
+    SegmentScan scan = SegmentScan.of(source, salt, end, open);
     long cut = open ? JournalRecovery.dataEnd(scan, scan.cut()) : Long.MAX_VALUE;
     return new View(footer != null, open, scan, cut);
   }

@@ -20,13 +20,12 @@ record SegmentScan(List<RecordHeader> heads, List<Bad> bad, long end) {
   /** A damaged range; it has a header if only the body is damaged. */
   record Bad(long from, long to, String what, @Nullable RecordHeader head) {}
 
-  /** Reads the records between two offsets. Only an active segment ends in unused space. */
-  static SegmentScan of(Source source, long salt, long from, long to, boolean endsInZeros)
-      throws IOException {
+  /** Reads the records before an offset. Only an active segment ends in unused space. */
+  static SegmentScan of(Source source, long salt, long to, boolean endsInZeros) throws IOException {
     List<RecordHeader> heads = new ArrayList<>();
     List<Bad> bad = new ArrayList<>();
     var window = new ReadAheadWindow(source, salt);
-    long at = from;
+    long at = SegmentHeader.BYTES;
     while (at < to) {
       RecordHeader head = window.head(at);
       if (head != null) {

@@ -4,9 +4,7 @@ import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
 import dev.memdi.durable.compression.Zstandard;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A piece of a snapshot's file, with its own checksum and compression, in big-endian order:
@@ -117,20 +115,10 @@ final class SnapshotFrame {
     return "";
   }
 
-  /** The content of a valid frame; null if it can't be decompressed. */
-  static byte @Nullable [] content(Header header, byte[] frame) {
-    if (header.packing == PLAIN) {
-      return Arrays.copyOfRange(frame, HEADER, HEADER + header.stored);
-    }
-    Buffer plain = new Buffer();
-    return decompress(header, frame, plain) ? plain.array : null;
-  }
-
   /** Returns whether a valid, compressed frame can be decompressed. */
-  static boolean decompress(Header header, byte[] frame, Buffer into) {
+  static boolean decompress(Header header, byte[] frame, byte[] into) {
     try {
-      byte[] plain = into.ofAtLeast(header.plain);
-      return Zstd.decompressByteArray(plain, 0, header.plain, frame, HEADER, header.stored)
+      return Zstd.decompressByteArray(into, 0, header.plain, frame, HEADER, header.stored)
           == header.plain;
     } catch (ZstdException e) {
       return false;

@@ -55,9 +55,7 @@ public record SnapshotHeader(
     boolean chunked = in.takeBoolean();
     int count = (int) in.takeUpTo(Integer.MAX_VALUE, "the number of chunks");
     Optional<Serialized> extra =
-        in.takeBoolean()
-            ? Optional.of(new Serialized(decodeForm(in), in.takeBytes()))
-            : Optional.empty();
+        in.takeOptional(() -> new Serialized(decodeForm(in), in.takeBytes()));
     in.expectEnd();
     return new SnapshotHeader(
         persistenceId,

@@ -111,18 +111,16 @@ public final class SnapshotPlugin extends SnapshotStore {
   @Override
   public Future<Void> doDeleteAsync(SnapshotMetadata metadata) {
     SnapshotFiles.Range range = SnapshotFiles.Range.of(metadata.sequenceNr(), metadata.timestamp());
-    return begin(
-        metadata.persistenceId(),
-        open -> new SnapshotDeletion(open, metadata.persistenceId(), range),
-        SnapshotPlugin::nothing);
+    return delete(metadata.persistenceId(), range);
   }
 
   @Override
   public Future<Void> doDeleteAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
-    return begin(
-        persistenceId,
-        open -> new SnapshotDeletion(open, persistenceId, range(criteria)),
-        SnapshotPlugin::nothing);
+    return delete(persistenceId, range(criteria));
+  }
+
+  private Future<Void> delete(String id, SnapshotFiles.Range range) {
+    return begin(id, open -> new SnapshotDeletion(open, id, range), SnapshotPlugin::nothing);
   }
 
   @Override

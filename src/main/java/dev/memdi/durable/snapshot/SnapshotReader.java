@@ -8,7 +8,9 @@ import dev.memdi.durable.disk.DiskFile;
 import dev.memdi.durable.disk.SnapshotName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -23,12 +25,11 @@ public final class SnapshotReader {
   private final CRC32C all = new CRC32C();
   private final SnapshotFrame.Buffer buffer = new SnapshotFrame.Buffer();
   private final SnapshotFrame.Buffer stored = new SnapshotFrame.Buffer();
+  private final List<Long> chunkAt = new ArrayList<>();
   private long position;
   private int frames;
   private @Nullable SnapshotHeader about;
   private @Nullable Bytes head;
-  private long[] chunkAt = new long[16];
-  private int chunks;
   private long chunkBytes;
   private boolean ended;
 
@@ -74,7 +75,7 @@ public final class SnapshotReader {
 
   /** The offset of each chunk's frame. */
   long[] chunkOffsets() {
-    return Arrays.copyOf(chunkAt, chunks);
+    return chunkAt.stream().mapToLong(Long::longValue).toArray();
   }
 
   /** Reads the chunk whose frame starts at that offset. */
@@ -92,7 +93,7 @@ public final class SnapshotReader {
 
   private void prefix() throws IOException {
     byte[] bytes = new byte[SnapshotWriter.PREFIX];
-    if (!SnapshotBytes.read(file, bytes, bytes.length, 0)) {
+    if (file.read(ByteBuffer.wrap(bytes), 0) < bytes.length) {
       throw damaged(0, "cut short: it has " + size + " bytes");
     }
     ByteBuffer prefix = ByteBuffer.wrap(bytes);
@@ -128,7 +129,7 @@ public final class SnapshotReader {
         case SnapshotFrame.KIND_CHUNK -> {
           expect(frames > 1, at, header);
           chunkBytes += unpacking ? contentLength(header, frame) : header.plain();
-          remember(at);
+          chunkAt.add(at);
         }
         case SnapshotFrame.KIND_END -> {
           expect(frames > 1, at, header);
@@ -147,7 +148,7 @@ public final class SnapshotReader {
   /** Reads the whole frame at the current position into a reused array, and verifies it. */
   private byte[] next() throws IOException {
     byte[] start = new byte[SnapshotFrame.HEADER];
-    if (!SnapshotBytes.read(file, start, start.length, position)) {
+    if (file.read(ByteBuffer.wrap(start), position) < start.length) {
       throw damaged(position, "cut short: it has " + size + " bytes");
     }
     var header = SnapshotFrame.Header.read(ByteBuffer.wrap(start));
@@ -163,7 +164,7 @@ public final class SnapshotReader {
               .formatted(header.plain(), header.stored(), size - position));
     }
     byte[] frame = stored.ofAtLeast((int) header.length());
-    if (!SnapshotBytes.read(file, frame, (int) header.length(), position)) {
+    if (file.read(ByteBuffer.wrap(frame, 0, (int) header.length()), position) < header.length()) {
       throw damaged(position, "cut short while it was read");
     }
     String flaw = SnapshotFrame.flaw(header, frame, frames);
@@ -174,25 +175,26 @@ public final class SnapshotReader {
   }
 
   private byte[] content(SnapshotFrame.Header header, byte[] frame) throws IOException {
-    if (header.isCompressed()) {
-      Zstandard.require(file.name());
-    }
-    byte[] content = SnapshotFrame.content(header, frame);
-    if (content == null) {
-      throw damaged(position, "it can't be decompressed");
-    }
-    return content;
+    return header.isCompressed()
+        ? decompress(header, frame, new byte[header.plain()])
+        : Arrays.copyOfRange(frame, SnapshotFrame.HEADER, (int) header.length());
   }
 
   private int contentLength(SnapshotFrame.Header header, byte[] frame) throws IOException {
     if (!header.isCompressed()) {
       return header.stored();
     }
+    decompress(header, frame, buffer.ofAtLeast(header.plain()));
+    return header.plain();
+  }
+
+  private byte[] decompress(SnapshotFrame.Header header, byte[] frame, byte[] into)
+      throws IOException {
     Zstandard.require(file.name());
-    if (!SnapshotFrame.decompress(header, frame, buffer)) {
+    if (!SnapshotFrame.decompress(header, frame, into)) {
       throw damaged(position, "it can't be decompressed");
     }
-    return header.plain();
+    return into;
   }
 
   private void expect(boolean inPlace, long at, SnapshotFrame.Header header) {
@@ -215,6 +217,7 @@ public final class SnapshotReader {
     long bytes = in.takeLong();
     int checksum = in.takeInt();
     in.expectEnd();
+    int chunks = chunkAt.size();
     int announced = about == null ? 0 : about.chunks().orElse(0);
     if (counted != chunks || announced != chunks || bytes != chunkBytes) {
       throw damaged(
@@ -226,13 +229,6 @@ public final class SnapshotReader {
       throw damaged(at, "the checksum of the whole is wrong");
     }
     ended = true;
-  }
-
-  private void remember(long offset) {
-    if (chunks == chunkAt.length) {
-      chunkAt = Arrays.copyOf(chunkAt, 2 * chunks);
-    }
-    chunkAt[chunks++] = offset;
   }
 
   private SnapshotDamagedException damaged(long offset, String what) {

@@ -75,7 +75,7 @@ final class SnapshotWriter {
 
   private void append(ByteBuffer bytes) throws IOException {
     all.update(bytes.duplicate());
-    SnapshotBytes.write(file, bytes, position);
+    file.write(bytes, position);
     position += bytes.limit();
   }
 }

@@ -85,8 +85,8 @@ class SnapshotDamageTest {
   private void copyChunk(String from, int chunk, int over) throws IOException {
     long[] offsets = offsets(NEWER_FILE);
     byte[] frame = new byte[(int) (offsets[1] - offsets[0])];
-    assertThat(SnapshotBytes.read(disk.open(from), frame, frame.length, offsets(from)[chunk]))
-        .isTrue();
+    assertThat(disk.open(from).read(ByteBuffer.wrap(frame), offsets(from)[chunk]))
+        .isEqualTo(frame.length);
     disk.open(NEWER_FILE).write(ByteBuffer.wrap(frame), offsets[over]);
   }
 

@@ -150,7 +150,7 @@ class SnapshotGoldenBytesTest {
       }
       writer.end();
       byte[] bytes = new byte[(int) file.size()];
-      assertThat(SnapshotBytes.read(file, bytes, bytes.length, 0)).isTrue();
+      assertThat(file.read(ByteBuffer.wrap(bytes), 0)).isEqualTo(bytes.length);
       all.add(
           new Golden(
               entry.getKey(),
