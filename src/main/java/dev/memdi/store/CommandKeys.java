@@ -5,6 +5,7 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.Refusal;
@@ -80,52 +81,29 @@ final class CommandKeys implements Keys {
       long fieldTime,
       LoopBudget budget,
       long memory) {
-    this(
-        keys,
-        elements,
-        revision,
-        fieldTime,
-        step ->
-            TableReader.outcome(
-                TableReader.step(step, keys, elements, shardTime, fieldTime, budget, memory)),
-        null,
-        budget,
-        memory);
-  }
-
-  /** For a write. {@code steps} undoes a step that fails. */
-  CommandKeys(WriteTransaction transaction, Function<Step, Outcome> steps) {
-    this(
-        transaction::getUnlessDue,
-        transaction.elements().cells(),
-        transaction.revision().index(),
-        transaction.stamp(),
-        steps,
-        transaction,
-        transaction.budget(),
-        transaction.memory().allowed());
-    transaction.noteCommands();
-  }
-
-  private CommandKeys(
-      Function<Key, @Nullable StoredValue> keys,
-      OrderedCells elements,
-      long revision,
-      long fieldTime,
-      Function<Step, Outcome> steps,
-      @Nullable WriteTransaction transaction,
-      LoopBudget budget,
-      long memory) {
-    this.memory = memory;
-    this.workLeft =
-        transaction == null || transaction.bounds().allowsLargeData() ? ENDLESS : MAX_WORK;
-    this.budget = budget;
     this.keys = keys;
     this.elements = elements;
     this.revision = revision;
     this.fieldTime = fieldTime;
+    this.steps = step -> TableReader.outcome(read(step, shardTime));
+    this.transaction = null;
+    this.budget = budget;
+    this.memory = memory;
+    this.workLeft = ENDLESS;
+  }
+
+  /** For a write. {@code steps} undoes a step that fails. */
+  CommandKeys(WriteTransaction transaction, Function<Step, Outcome> steps) {
+    this.keys = transaction::getUnlessDue;
+    this.elements = transaction.elements().cells();
+    this.revision = transaction.revision().index();
+    this.fieldTime = transaction.stamp();
     this.steps = steps;
     this.transaction = transaction;
+    this.budget = transaction.budget();
+    this.memory = transaction.memory().allowed();
+    this.workLeft = transaction.bounds().allowsLargeData() ? ENDLESS : MAX_WORK;
+    transaction.noteCommands();
   }
 
   /** Runs a command that only reads. */
@@ -187,6 +165,39 @@ final class CommandKeys implements Keys {
               + (transaction == null ? 0 : transaction.memory().written() - written));
     }
     return outcome;
+  }
+
+  /** Runs a step of a command that only reads. */
+  private Result read(Step step, long shardTime) {
+    return switch (step) {
+      case Step.Look(Key key) -> {
+        StoredValue stored = keys.apply(key);
+        budget.spendOn(stored);
+        yield TableReader.look(key, stored, true, elements, shardTime);
+      }
+      case Step.Peek(Key key) -> TableReader.look(key, keys.apply(key), false, elements, shardTime);
+      case Step.AsOf(long asked, Step.Peek(Key key)) -> {
+        StoredValue stored = keys.apply(key);
+        boolean near = Math.abs(asked - shardTime) <= Step.AsOf.TOLERANCE.toMillis();
+        yield TableReader.look(
+            key,
+            stored,
+            false,
+            elements,
+            near && stored != null ? Math.min(asked, stored.deadline() - 1) : shardTime);
+      }
+      case Step.Inspect(Operation.Elements read) ->
+          TableReader.elements(
+              read,
+              keys.apply(read.key()),
+              elements,
+              fieldTime,
+              memory / 2,
+              memory / 2,
+              budget,
+              memory);
+      default -> throw new IllegalStateException("a command that only reads has tried to write");
+    };
   }
 
   private void checkAnnounced() {

@@ -6,6 +6,7 @@ import dev.memdi.api.Changes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Revision;
 import dev.memdi.api.codec.ChangeDetail;
+import dev.memdi.api.jdk.BinarySearch;
 import dev.memdi.store.history.ChangeRing;
 import dev.memdi.store.history.HistoryRecord;
 import dev.memdi.store.history.StringHistory;
@@ -100,9 +101,7 @@ final class History {
       boolean wasAbsent,
       boolean hadExpired,
       long visibleAt) {
-    HistoryRecord added = ring.add(change, ofChange);
-    added.setWasAbsent(wasAbsent);
-    added.setVisibleAt(visibleAt);
+    HistoryRecord added = ring.add(change, ofChange, wasAbsent, visibleAt);
     if (feed != null) {
       feed.changed(change, ofChange, wasAbsent, hadExpired);
     }
@@ -365,17 +364,7 @@ final class History {
 
   /** The position of the first change with at least this revision. */
   private int indexOf(long revision) {
-    int low = 0;
-    int high = ring.size();
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      if (ring.get(middle).revision() < revision) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low;
+    return BinarySearch.first(0, ring.size(), i -> ring.get(i).revision() >= revision);
   }
 
   /** What a change counts for in the history, and in an answer. */

@@ -9,30 +9,21 @@ import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.pekko.actor.typed.ActorRef;
 
 /** Watches that wait for a change of a key with their prefix, in order of arrival. */
 final class PendingWatches {
   private static final class Parked {
-    final Bytes prefix;
-    final long from;
-    final ChangeDetail detail;
-    final ActorRef<Changes> replyTo;
+    final Store.ReadChanges asked;
     final long sinceNanos;
     long next; // no matching change lies between from and here
 
-    Parked(
-        Bytes prefix, long from, ChangeDetail detail, ActorRef<Changes> replyTo, long sinceNanos) {
-      this.prefix = prefix;
-      this.from = from;
-      this.detail = detail;
-      this.replyTo = replyTo;
+    Parked(Store.ReadChanges asked, long sinceNanos) {
+      this.asked = asked;
       this.sinceNanos = sinceNanos;
-      this.next = from;
+      this.next = asked.from();
     }
   }
 
@@ -58,14 +49,8 @@ final class PendingWatches {
   }
 
   /** Answers at once if there are changes; otherwise the watch waits. */
-  void ask(
-      StateMachine state,
-      Bytes prefix,
-      long from,
-      ChangeDetail detail,
-      ActorRef<Changes> replyTo,
-      long nowNanos) {
-    Parked watch = new Parked(prefix, from, detail, replyTo, nowNanos);
+  void ask(StateMachine state, Store.ReadChanges asked, long nowNanos) {
+    Parked watch = new Parked(asked, nowNanos);
     if (tell(watch, state)) {
       return;
     }
@@ -77,11 +62,7 @@ final class PendingWatches {
 
   /** Answers the watches that have changes now. */
   void review(StateMachine state) {
-    for (Iterator<Parked> all = parked.iterator(); all.hasNext(); ) {
-      if (tell(all.next(), state)) {
-        all.remove();
-      }
-    }
+    parked.removeIf(watch -> tell(watch, state));
   }
 
   /**
@@ -93,12 +74,12 @@ final class PendingWatches {
     while (!parked.isEmpty() && patienceNanos(nowNanos) <= 0) {
       Parked watch = parked.removeFirst();
       long present = state.appliedIndex() + 1;
-      if (watch.from <= present) {
+      if (watch.asked.from() <= present) {
         tellNothing(watch);
       } else if (leadingSinceNanos.map(since -> watch.sinceNanos - since >= 0).orElse(false)) {
         tell(watch, new Changes(shard, present, present, true, List.of()));
       } else {
-        tell(watch, new Changes(shard, watch.from, present, false, List.of()));
+        tell(watch, new Changes(shard, watch.asked.from(), present, false, List.of()));
       }
     }
   }
@@ -112,16 +93,18 @@ final class PendingWatches {
     if (state.lifecycle().isLoading()) {
       return false; // the history begins at the opening
     }
-    if (watch.from == 0) {
+    long wanted = watch.asked.from();
+    if (wanted == 0) {
       return tellPresent(watch, state);
     }
-    Changes changes = pageFor(new Question(watch.prefix, watch.next, watch.detail), state);
+    var question = new Question(watch.asked.prefix(), watch.next, watch.asked.detail());
+    Changes changes = pageFor(question, state);
     long present = state.appliedIndex() + 1;
     if (state.lifecycle().isRetired() && changes.next() >= present) {
       // No replica hands out a position after the retirement, so that is from another life.
-      boolean isBeyond = watch.from > present && watch.from != Continuation.END;
-      long from = isBeyond ? present : changes.gap() ? changes.from() : watch.from;
-      tell(watch, new Changes(shard, from, Continuation.END, from != watch.from, changes.events()));
+      boolean isBeyond = wanted > present && wanted != Continuation.END;
+      long from = isBeyond ? present : changes.gap() ? changes.from() : wanted;
+      tell(watch, new Changes(shard, from, Continuation.END, from != wanted, changes.events()));
       return true;
     }
     if (changes.gap()) {
@@ -132,7 +115,7 @@ final class PendingWatches {
       watch.next = changes.next();
       return false;
     }
-    tell(watch, new Changes(shard, watch.from, changes.next(), false, changes.events()));
+    tell(watch, new Changes(shard, wanted, changes.next(), false, changes.events()));
     return true;
   }
 
@@ -158,17 +141,17 @@ final class PendingWatches {
     long present = state.appliedIndex() + 1;
     if (present > 1) {
       long next = state.lifecycle().isRetired() ? Continuation.END : present;
-      watch.replyTo.tell(new Changes(shard, present, next, false, List.of()));
+      watch.asked.replyTo().tell(new Changes(shard, present, next, false, List.of()));
     }
     return present > 1;
   }
 
   private void tellNothing(Parked watch) {
-    tell(watch, new Changes(shard, watch.from, watch.next, false, List.of()));
+    tell(watch, new Changes(shard, watch.asked.from(), watch.next, false, List.of()));
   }
 
   private void tell(Parked watch, Changes changes) {
     long size = Math.min(SizeEstimate.of(changes), Integer.MAX_VALUE);
-    delivery.deliver(watch.replyTo, changes, (int) size);
+    delivery.deliver(watch.asked.replyTo(), changes, (int) size);
   }
 }

@@ -80,18 +80,8 @@ public final class ShardSnapshot {
   private final SnapshotPages pages;
   private final SnapshotEncoder encoder;
 
+  /** If {@code only} is present, the chunks have that in place of the table. */
   ShardSnapshot(
-      int shard,
-      long index,
-      long stamp,
-      int chunkBytes,
-      List<Row> sessions,
-      Table.View table,
-      boolean usesCommands) {
-    this(shard, index, stamp, chunkBytes, sessions, table, usesCommands, Optional.empty());
-  }
-
-  private ShardSnapshot(
       int shard,
       long index,
       long stamp,

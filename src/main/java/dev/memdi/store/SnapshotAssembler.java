@@ -114,7 +114,8 @@ public final class SnapshotAssembler {
         first.chunkBytes,
         sessions,
         delta.hasBegun() ? LayeredView.of(delta.open()) : table.build(first.index),
-        first.version >= ShardSnapshot.WITH_COMMANDS);
+        first.version >= ShardSnapshot.WITH_COMMANDS,
+        Optional.empty());
   }
 
   /** Frees what was assembled. The snapshot must not have been installed. */

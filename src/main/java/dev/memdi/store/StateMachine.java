@@ -37,6 +37,7 @@ import dev.memdi.table.layered.LayeredTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -96,9 +97,7 @@ public final class StateMachine implements WaitedKeys.Source {
     this.history = new History(historyBytes, 1, rules);
     this.executor = new WriteExecutor(rules, table, history);
     this.budget = executor.transaction().budget();
-    this.reader =
-        new TableReader(
-            table, this::unchanged, this::appliedIndex, this::stamp, this::accesses, budget);
+    this.reader = new TableReader(table, this, budget);
     this.runs = new SetRunExecutor(table, executor);
     this.resharding =
         new ReshardingState(
@@ -442,7 +441,7 @@ public final class StateMachine implements WaitedKeys.Source {
   }
 
   /** The history is searched only if a key has changed, or is absent after some removal. */
-  private Result unchanged(Operation.UnchangedSince read, long shardTime) {
+  Result unchanged(Operation.UnchangedSince read, long shardTime) {
     long since = read.since().index();
     if (since == 0) {
       return new Result.Counted(appliedIndex);
@@ -543,7 +542,8 @@ public final class StateMachine implements WaitedKeys.Source {
         chunkBytes,
         sessionRows,
         table.view(appliedIndex),
-        executor.transaction().usesCommands());
+        executor.transaction().usesCommands(),
+        Optional.empty());
   }
 
   /**

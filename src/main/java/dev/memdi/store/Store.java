@@ -418,8 +418,8 @@ public final class Store extends AbstractBehavior<Store.Command> {
       case Run(Runnable task) -> task.run();
       case Damaged(EngineException cause) -> throw cause;
       case LimitHistory(long bytes) -> state.limitHistory(bytes);
-      case ReadChanges(Bytes prefix, long from, ChangeDetail detail, ActorRef<Changes> replyTo) -> {
-        watches.ask(state, prefix, from, detail, replyTo, clock.nanos());
+      case ReadChanges asked -> {
+        watches.ask(state, asked, clock.nanos());
         armWatchTimer();
       }
       case AwaitKeys await -> waited.ask(await.keys, await.replyTo, clock.nanos());

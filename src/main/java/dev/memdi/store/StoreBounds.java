@@ -59,21 +59,21 @@ public record StoreBounds(
   }
 
   public StoreBounds withHistoryBytes(long bytes) {
-    return with(bytes, chunkBytes, pageBytes, answerLimit, loopWork);
+    return with(bytes, chunkBytes, pageBytes, answerLimit, commandMemory, loopWork);
   }
 
   public StoreBounds withChunkBytes(int bytes) {
-    return with(historyBytes, bytes, pageBytes, answerLimit, loopWork);
+    return with(historyBytes, bytes, pageBytes, answerLimit, commandMemory, loopWork);
   }
 
   public StoreBounds withLoopWork(long units) {
-    return with(historyBytes, chunkBytes, pageBytes, answerLimit, units);
+    return with(historyBytes, chunkBytes, pageBytes, answerLimit, commandMemory, units);
   }
 
   /** Also limits pages, since a page is an answer. The limit may change with the cluster. */
   public StoreBounds withAnswerLimit(LongSupplier bytes) {
-    return with(
-        historyBytes, chunkBytes, Math.min(DEFAULT.pageBytes, bytes.getAsLong()), bytes, loopWork);
+    long page = Math.min(DEFAULT.pageBytes, bytes.getAsLong());
+    return with(historyBytes, chunkBytes, page, bytes, commandMemory, loopWork);
   }
 
   public long answerBytes() {
@@ -81,27 +81,18 @@ public record StoreBounds(
   }
 
   public StoreBounds withCommandMemory(LongSupplier bytes) {
-    return new StoreBounds(
-        historyBytes,
-        chunkBytes,
-        pieceBytes,
-        pageBytes,
-        answerLimit,
-        bytes,
-        parkedWatches,
-        watchPatience,
-        waitingReads,
-        loopWork);
+    return with(historyBytes, chunkBytes, pageBytes, answerLimit, bytes, loopWork);
   }
 
-  private StoreBounds with(long history, int chunk, long page, LongSupplier answer, long work) {
+  private StoreBounds with(
+      long history, int chunk, long page, LongSupplier answer, LongSupplier memory, long work) {
     return new StoreBounds(
         history,
         chunk,
         pieceBytes,
         page,
         answer,
-        commandMemory,
+        memory,
         parkedWatches,
         watchPatience,
         waitingReads,

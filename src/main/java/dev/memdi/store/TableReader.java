@@ -13,11 +13,9 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.SizeEstimate;
-import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.KeyDraw;
 import dev.memdi.command.registry.KeyUses;
-import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.store.transaction.ShardQuestion;
 import dev.memdi.table.ElementReader;
 import dev.memdi.table.FieldDeadlines;
@@ -31,9 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,28 +45,16 @@ final class TableReader {
   private static final int UNCOUNTED_WORK = 16;
 
   private final Table table;
-  private final BiFunction<Operation.UnchangedSince, Long, Result> history;
-  private final LongSupplier revision;
-  private final LongSupplier stamp;
-  private final Supplier<KeyAccesses> accesses;
+  private final StateMachine state;
   private final LoopBudget budget;
   private final KeyUses.Match due = this::isDue; // so that no read allocates it
   private long memory = StoreBounds.DEFAULT.commandMemory().getAsLong();
   private long dueBy; // the shard time for that match
 
-  TableReader(
-      Table table,
-      BiFunction<Operation.UnchangedSince, Long, Result> history,
-      LongSupplier revision,
-      LongSupplier stamp,
-      Supplier<KeyAccesses> accesses,
-      LoopBudget budget) {
-    this.budget = budget;
-    this.accesses = accesses;
-    this.stamp = stamp;
-    this.revision = revision;
+  TableReader(Table table, StateMachine state, LoopBudget budget) {
     this.table = table;
-    this.history = history;
+    this.state = state;
+    this.budget = budget;
   }
 
   /** Sets the heap that one read may use. */
@@ -124,23 +108,23 @@ final class TableReader {
               new CommandKeys(
                       key -> visible(key, shardTime),
                       cells,
-                      revision.getAsLong(),
+                      state.appliedIndex(),
                       shardTime,
                       expiryTime(shardTime),
                       budget,
                       memory)
-                  .read(call, answerBytes, accesses.get());
+                  .read(call, answerBytes, state.accesses());
           case Operation.Fetch fetch when KeyDraw.isIn(fetch) ->
               KeyDraw.toResult(table.draw(KeyDraw.of(fetch).prefix(), KeyDraw.of(fetch).seed()));
           case Operation.Fetch(Bytes query) when ShardQuestion.isIn(query) -> {
             spendOnCount(shardTime);
             yield new Result.Replied(
                 ReplyValue.bulk(
-                    ShardQuestion.answer(query, table, accesses.get(), expiryTime(shardTime))));
+                    ShardQuestion.answer(query, table, state.accesses(), expiryTime(shardTime))));
           }
           case Operation.Fetch(Bytes query) ->
               new Result.Replied(ReplyValue.bulk(RowPages.answer(table, query, pageBytes / 4 + 1)));
-          case Operation.UnchangedSince unchanged -> history.apply(unchanged, shardTime);
+          case Operation.UnchangedSince unchanged -> state.unchanged(unchanged, shardTime);
           case Operation.Count(Bytes prefix) -> {
             spendOnCount(shardTime);
             yield new Result.Counted(table.countAt(prefix, expiryTime(shardTime)));
@@ -156,7 +140,7 @@ final class TableReader {
 
   /** Whether the result of {@code read} may depend on a deadline that no stamp has reached yet. */
   boolean touchesDue(Operation.Read read, long shardTime) {
-    if (table.nextDeadline() > shardTime || shardTime <= stamp.getAsLong()) {
+    if (table.nextDeadline() > shardTime || shardTime <= state.stamp()) {
       return false;
     }
     dueBy = shardTime;
@@ -245,46 +229,6 @@ final class TableReader {
     };
   }
 
-  /** Runs a step of a command that only reads. {@code keys} hides those that have expired. */
-  static Result step(
-      Step step,
-      Function<Key, @Nullable StoredValue> keys,
-      OrderedCells cells,
-      long shardTime,
-      long fieldTime,
-      LoopBudget budget,
-      long memory) {
-    return switch (step) {
-      case Step.Look(Key key) -> {
-        StoredValue stored = keys.apply(key);
-        budget.spendOn(stored);
-        yield look(key, stored, true, cells, shardTime);
-      }
-      case Step.Peek(Key key) -> look(key, keys.apply(key), false, cells, shardTime);
-      case Step.AsOf(long asked, Step.Peek(Key key)) -> {
-        StoredValue stored = keys.apply(key);
-        boolean near = Math.abs(asked - shardTime) <= Step.AsOf.TOLERANCE.toMillis();
-        yield look(
-            key,
-            stored,
-            false,
-            cells,
-            near && stored != null ? Math.min(asked, stored.deadline() - 1) : shardTime);
-      }
-      case Step.Inspect(Operation.Elements read) ->
-          elements(
-              read,
-              keys.apply(read.key()),
-              cells,
-              fieldTime,
-              memory / 2,
-              memory / 2,
-              budget,
-              memory);
-      default -> throw new IllegalStateException("a command that only reads has tried to write");
-    };
-  }
-
   static Outcome outcome(Result result, Assurance assurance) {
     return result instanceof Result.Failed(Refusal refusal)
         ? new Outcome.Refused(refusal)
@@ -346,7 +290,7 @@ final class TableReader {
   }
 
   private long expiryTime(long shardTime) {
-    return Math.max(shardTime, stamp.getAsLong());
+    return Math.max(shardTime, state.stamp());
   }
 
   private boolean isDue(Key key, KeyUses.Use use) {
@@ -355,10 +299,9 @@ final class TableReader {
     }
     StoredValue stored = table.get(key);
     return stored != null
-        && !stored.isDue(stamp.getAsLong())
+        && !stored.isDue(state.stamp())
         && (stored.isDue(dueBy)
-            || (stored.hasDueField(dueBy)
-                && deadlines(stored).firstAfter(stamp.getAsLong()) <= dueBy));
+            || (stored.hasDueField(dueBy) && deadlines(stored).firstAfter(state.stamp()) <= dueBy));
   }
 
   private FieldDeadlines deadlines(StoredValue hash) {

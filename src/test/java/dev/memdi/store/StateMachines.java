@@ -102,7 +102,8 @@ public final class StateMachines {
             CHUNK_BYTES,
             snapshot.sessions(),
             snapshot.delta().isEmpty() ? snapshot.table() : inMemory(snapshot).table(),
-            snapshot.usesCommands());
+            snapshot.usesCommands(),
+            Optional.empty());
     long digest = ODD;
     for (int i = 0; i < same.chunkCount(); i++) {
       Bytes chunk = same.chunk(i);

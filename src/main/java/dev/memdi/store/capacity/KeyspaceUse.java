@@ -8,7 +8,6 @@ import dev.memdi.store.StoreListener;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
@@ -29,7 +28,6 @@ public final class KeyspaceUse {
   private final int shards;
   private final Map<Integer, Held> held = new ConcurrentHashMap<>();
   private final Set<Integer> led = ConcurrentHashMap.newKeySet();
-  private final AtomicInteger known = new AtomicInteger();
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicLong keys = new AtomicLong();
   private volatile Quota quota;
@@ -124,7 +122,6 @@ public final class KeyspaceUse {
     withDeadlines.remove(shard);
     Held before = held.remove(shard);
     if (before != null) {
-      known.decrementAndGet();
       count(before, NOTHING);
     }
   }
@@ -141,9 +138,6 @@ public final class KeyspaceUse {
   void holds(int shard, long ofBytes, long ofKeys) {
     Held now = new Held(ofBytes, ofKeys);
     Held before = held.put(shard, now);
-    if (before == null) {
-      known.incrementAndGet();
-    }
     count(before == null ? NOTHING : before, now);
   }
 
@@ -216,7 +210,7 @@ public final class KeyspaceUse {
   }
 
   private double part(long counted, long limit) {
-    int replicas = Math.max(1, known.get());
+    int replicas = Math.max(1, held.size());
     return limit > 0 ? (double) counted * shards / replicas / limit : 0;
   }
 

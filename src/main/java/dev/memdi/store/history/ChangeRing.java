@@ -39,7 +39,8 @@ public final class ChangeRing {
   }
 
   /** Adds a change: the value that is in the table, or that the key was removed. */
-  public HistoryRecord add(StoredValue change, List<Cause> causes) {
+  public HistoryRecord add(
+      StoredValue change, List<Cause> causes, boolean wasAbsent, long visibleAt) {
     int size = HistoryRecord.sizeOf(change, causes);
     if (size > last.length - lastUsed) {
       beginChunk(size);
@@ -50,7 +51,7 @@ public final class ChangeRing {
     long place = (long) (firstChunk + chunks.size() - 1) << Integer.SIZE | lastUsed;
     places[(head + count++) & (places.length - 1)] = place;
     HistoryRecord added = new HistoryRecord(last, lastUsed);
-    added.write(change, causes);
+    added.write(change, causes, wasAbsent, visibleAt);
     lastUsed += size;
     if (added.isLarge()) {
       large.put(place, change);

@@ -70,10 +70,12 @@ public final class HistoryRecord {
     return kind == COPIED || kind == PIECES;
   }
 
-  void write(StoredValue change, List<Cause> causes) {
+  void write(StoredValue change, List<Cause> causes, boolean wasAbsent, long visibleAt) {
     byte[] cell = change.cell();
     bytes[at + KIND] = kindOf(change);
+    bytes[at + WAS_ABSENT] = (byte) (wasAbsent ? 1 : 0);
     LONG.set(bytes, at, change.revision());
+    LONG.set(bytes, at + VISIBLE_AT, visibleAt);
     INT.set(bytes, at + CAUSES, causes.size());
     INT.set(bytes, at + KEY_LENGTH, Cell.keyLength(cell));
     INT.set(bytes, at + VALUE_LENGTH, change.length());
@@ -84,10 +86,6 @@ public final class HistoryRecord {
     System.arraycopy(cell, Cell.keyAt(cell), bytes, keyAt(), end - Cell.keyAt(cell));
   }
 
-  public void setWasAbsent(boolean absent) {
-    bytes[at + WAS_ABSENT] = (byte) (absent ? 1 : 0);
-  }
-
   /** Whether the key did not exist before this change. */
   public boolean wasAbsent() {
     return bytes[at + WAS_ABSENT] != 0;
@@ -95,10 +93,6 @@ public final class HistoryRecord {
 
   public long revision() {
     return (long) LONG.get(bytes, at);
-  }
-
-  public void setVisibleAt(long revision) {
-    LONG.set(bytes, at + VISIBLE_AT, revision);
   }
 
   /** The revision from which reads have seen it. They hide an expired key before its removal. */

@@ -44,31 +44,25 @@ public record PendingSearch(
 
   /** The same request, which runs {@code fallback} if its indexer can't answer. */
   PendingSearch orElse(Runnable fallback) {
-    return new PendingSearch(
-        request,
-        stored,
-        definition,
-        arrivedNanos,
-        answer -> {
-          if (answer == null) {
-            fallback.run();
-          } else {
-            done.accept(answer);
-          }
-        });
+    return endingWith(answer -> {
+      if (answer == null) {
+        fallback.run();
+      } else {
+        done.accept(answer);
+      }
+    });
   }
 
   /** The same request, which runs {@code first} when it ends. */
   PendingSearch onEnd(Runnable first) {
-    return new PendingSearch(
-        request,
-        stored,
-        definition,
-        arrivedNanos,
-        answer -> {
-          first.run();
-          done.accept(answer);
-        });
+    return endingWith(answer -> {
+      first.run();
+      done.accept(answer);
+    });
+  }
+
+  private PendingSearch endingWith(Consumer<@Nullable IndexAnswer> other) {
+    return new PendingSearch(request, stored, definition, arrivedNanos, other);
   }
 
   /** Whether {@code FT.ALTER} had added fields to that definition when this was admitted. */

@@ -37,7 +37,7 @@ class ChangeRingTest {
       for (int step = 0; step < 300; step++) {
         Added added = any(random, ++revision);
         list.add(added);
-        ring.add(added.change, added.causes);
+        ring.add(added.change, added.causes, false, 0);
         while (list.size() > max) {
           assertHolds(ring, 0, list.removeFirst());
           ring.removeFirst();
@@ -59,7 +59,7 @@ class ChangeRingTest {
     long before = 0;
     for (int i = 0; i < 20_000; i++) {
       before = i == 10_000 ? threads.getCurrentThreadAllocatedBytes() : before;
-      ring.add(change, causes);
+      ring.add(change, causes, false, 0);
       if (ring.size() > 1000) {
         ring.removeFirst();
       }
