@@ -45,11 +45,6 @@ public final class BPlusTree extends RankedCells {
     }
 
     @Override
-    public long countBetween(byte[] from, byte @Nullable [] to) {
-      return root.countBetween(from, to);
-    }
-
-    @Override
     public long count(byte[] prefix) {
       PrefixCache cache = counted;
       if (cache != null && cache.isOf(prefix)) {
@@ -74,13 +69,11 @@ public final class BPlusTree extends RankedCells {
     /** The entries from that rank on. The result retains no node of the earlier ones. */
     View from(long rank) {
       BPlusTree rest = new BPlusTree();
-      root.scan(
-          rank,
-          first -> {
-            rest.root = root;
-            rest.removeRange(new byte[0], Cell.key(first.cell()));
-            return false;
-          });
+      StoredValue first = at(new byte[0], rank);
+      if (first != null) {
+        rest.root = root;
+        rest.removeRange(new byte[0], Cell.key(first.cell()));
+      }
       return rest.view();
     }
 
@@ -229,12 +222,7 @@ public final class BPlusTree extends RankedCells {
     for (long rank = first; rank < end && padding > 0; ) {
       long behindLight = root.countWithin(root.weightOf(rank) + MIN_PADDED - 1);
       if (behindLight == rank) {
-        root.scan(
-            rank,
-            stored -> {
-              padding -= paddingOf(stored);
-              return false;
-            });
+        padding -= paddingOf(at(new byte[0], rank));
       }
       rank = Math.max(behindLight, rank + 1);
     }
@@ -422,10 +410,6 @@ public final class BPlusTree extends RankedCells {
   }
 
   public void clear() {
-    owner = new Object();
-    root = emptyLeaf();
-    padding = 0;
-    recent = null;
-    lastCell = null;
+    restore(new View(emptyLeaf(), 0));
   }
 }

@@ -145,9 +145,7 @@ public final class Cell {
   /** A cell with the same content for another key, revision or deadline. */
   static byte[] repack(byte[] cell, byte[] key, long revision, long deadline) {
     int length = cell.length - valueAt(cell);
-    byte[] packed = blank(key.length, length, revision, deadline);
-    System.arraycopy(key, 0, packed, keyAt(packed), key.length);
-    System.arraycopy(cell, valueAt(cell), packed, packed.length - length, length);
+    byte[] packed = pack(key, cell, valueAt(cell), length, revision, deadline);
     return isCollection(cell) ? asCollection(packed) : packed;
   }
 
@@ -219,12 +217,8 @@ public final class Cell {
 
   /** The length of the common prefix of two cells' keys. */
   static int common(byte[] cell, byte[] other) {
-    int at = keyAt(cell);
-    int otherAt = keyAt(other);
-    int length = keyLength(cell);
-    int differs =
-        Arrays.mismatch(cell, at, at + length, other, otherAt, otherAt + keyLength(other));
-    return differs < 0 ? length : differs;
+    int shorter = Math.min(keyLength(cell), keyLength(other));
+    return KeyOrder.common(cell, keyAt(cell), other, keyAt(other), shorter);
   }
 
   /**

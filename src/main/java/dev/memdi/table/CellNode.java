@@ -134,14 +134,6 @@ abstract sealed class CellNode extends TreeNode permits LeafNode, InnerNode {
     }
   }
 
-  final void removeCell(int at) {
-    ownCellsAndHeads();
-    System.arraycopy(cells, at + 1, cells, at, size - at - 1);
-    System.arraycopy(heads, at + 1, heads, at, size - at - 1);
-    size--;
-    cells[size] = NO_CELL;
-  }
-
   /** Drops the cells from {@code from} on and before {@code to}. */
   final void removeCells(int from, int to) {
     ownCellsAndHeads();
@@ -161,9 +153,7 @@ abstract sealed class CellNode extends TreeNode permits LeafNode, InnerNode {
 
   /** Drops the cells from {@code at} on. */
   final void truncateCells(int at) {
-    ownCellsAndHeads();
-    Arrays.fill(cells, at, size, NO_CELL);
-    size = at;
+    removeCells(at, size);
     refreshHeads();
   }
 

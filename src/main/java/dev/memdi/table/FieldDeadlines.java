@@ -90,11 +90,7 @@ public record FieldDeadlines(OrderedCells cells, long number) {
     cells.scan(
         start(),
         after(time),
-        stored -> {
-          byte[] name = Elements.nameOf(stored).array();
-          due.add(Bytes.copyOf(name, BYTES, name.length));
-          return due.size() < limit;
-        });
+        stored -> due.add(Elements.nameOf(stored).from(BYTES)) && due.size() < limit);
     return due;
   }
 

@@ -70,7 +70,7 @@ final class LeafNode extends CellNode {
     }
     byte[] before = cells[at];
     weight -= BPlusTree.weight(before);
-    removeCell(at);
+    removeCells(at, at + 1);
     return StoredValue.at(before);
   }
 

@@ -21,7 +21,9 @@ public abstract sealed class RankedCells implements OrderedCells permits BPlusTr
   }
 
   /** The number of keys from {@code from} on and before {@code to}, if that is given. */
-  public abstract long countBetween(byte[] from, byte @Nullable [] to);
+  public long countBetween(byte[] from, byte @Nullable [] to) {
+    return root().countBetween(from, to);
+  }
 
   /** The sum of the weights of the first {@code rank} entries. */
   public long weightOf(long rank) {

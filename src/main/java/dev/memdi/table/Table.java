@@ -163,12 +163,7 @@ public abstract class Table implements WritableTable {
   public List<Key> due(long shardTime, int limit) {
     List<Key> due = new ArrayList<>();
     if (nextDeadline <= shardTime) {
-      deadlines.due(
-          shardTime,
-          key -> {
-            due.add(new Key(Bytes.wrap(key)));
-            return due.size() < limit;
-          });
+      deadlines.due(shardTime, key -> due.add(new Key(Bytes.wrap(key))) && due.size() < limit);
     }
     return due;
   }

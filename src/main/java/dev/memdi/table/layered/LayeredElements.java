@@ -37,11 +37,7 @@ final class LayeredElements extends Elements {
   }
 
   /** Elements whose total size, and that of each collection, is known without a scan. */
-  static SizedCells cells(OrderedCells rows, OrderedCells sizes, Size total) {
-    return cells(rows, sizes, total, null);
-  }
-
-  private static SizedCells cells(
+  static SizedCells cells(
       OrderedCells rows, OrderedCells sizes, Size total, @Nullable RankCache ranks) {
     return new SizedCells(
         rows,

@@ -26,11 +26,7 @@ public final class LayeredTable extends Table {
   private @Nullable RankCache ranks; // of keys; writes pay for it only after the first draw
 
   public LayeredTable(ReplicaStores stores) {
-    this(new LayeredStore(stores));
-  }
-
-  LayeredTable(LayeredStore store) {
-    this(store, RankCache::new);
+    this(new LayeredStore(stores), RankCache::new);
   }
 
   LayeredTable(LayeredStore store, Function<OrderedCells, RankCache> newRanks) {
@@ -150,11 +146,7 @@ public final class LayeredTable extends Table {
 
     @Override
     public void add(List<StoredValue> keys, List<StoredValue> elements) {
-      try {
-        write(keys, elements);
-      } catch (EngineException e) {
-        throw discarded(e);
-      }
+      discardOnFailure(() -> write(keys, elements));
     }
 
     private void write(List<StoredValue> keys, List<StoredValue> elements) {
@@ -175,11 +167,7 @@ public final class LayeredTable extends Table {
     @Override
     public View build(long index) {
       Delta markers = capture(index);
-      try {
-        markers.flush();
-      } catch (EngineException e) {
-        throw discarded(e);
-      }
+      discardOnFailure(markers::flush);
       table.store.drop(markers);
       return LayeredView.of(capture(index));
     }
@@ -192,9 +180,13 @@ public final class LayeredTable extends Table {
     }
 
     /** The disk may be full because of this store, and the next attempt begins another one. */
-    private EngineException discarded(EngineException failure) {
-      discard();
-      return failure;
+    private void discardOnFailure(Runnable writes) {
+      try {
+        writes.run();
+      } catch (EngineException e) {
+        discard();
+        throw e;
+      }
     }
 
     private Delta capture(long index) {

@@ -50,7 +50,7 @@ public final class LayeredView implements Table.View {
   @Override
   public OrderedCells elements() {
     return LayeredElements.cells(
-        rows.rows(RowKind.ELEMENT), rows.rows(RowKind.SIZE), elementSize());
+        rows.rows(RowKind.ELEMENT), rows.rows(RowKind.SIZE), elementSize(), null);
   }
 
   @Override
