@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BlockedClients {
   /** The messages that the session passes on. */
-  public sealed interface Event extends Command {}
+  public sealed interface Event extends ShardSession.OfConsumers {}
 
   /** See {@link Router#block}. */
   record Block(BlockingCall call) implements Event {}
@@ -172,11 +172,6 @@ public final class BlockedClients {
     } else {
       resharding.router().report(pops, delivery);
     }
-  }
-
-  /** Adds the writes that should go into the session's next burst. */
-  void beforeFlush() {
-    calls.advance();
   }
 
   /**

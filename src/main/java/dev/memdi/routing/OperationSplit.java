@@ -1,5 +1,6 @@
 package dev.memdi.routing;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * Divides operations among the shards of a keyspace.
@@ -24,19 +26,6 @@ record OperationSplit(int shards) {
   /** The parts of an operation, at least one. */
   List<Part> parts(Operation operation) {
     return switch (operation) {
-      case Operation.Scan scan ->
-          HashSlot.isShared(scan.prefix())
-              ? whole(scan, new Key(scan.prefix()))
-              : everywhere(new Operation.Scan(scan.prefix(), scan.after(), shareOf(scan.limit())));
-      case Operation.Count count ->
-          HashSlot.isShared(count.prefix())
-              ? whole(count, new Key(count.prefix()))
-              : everywhere(count);
-      case Operation.Names names ->
-          HashSlot.isShared(names.prefix())
-              ? whole(names, new Key(names.prefix()))
-              : everywhere(
-                  new Operation.Names(names.prefix(), names.after(), shareOf(names.limit())));
       case Operation.Elements elements -> whole(elements, elements.key());
       case Operation.Call call -> whole(call, call.keys().getFirst());
       case Operation.ReadEach each -> whole(each, each.keys().getFirst());
@@ -48,10 +37,18 @@ record OperationSplit(int shards) {
       case Operation.Contains contains -> whole(contains, contains.key());
       case Operation.Change change -> whole(change, change.key());
       case Operation.Batch batch -> whole(batch, batch.keys().getFirst());
+      case Operation.Steps steps -> whole(steps, steps.keys().getFirst());
+      case Operation.Scan(Bytes prefix, var after, int limit) when !HashSlot.isShared(prefix) ->
+          everywhere(new Operation.Scan(prefix, after, shareOf(limit)));
+      case Operation.Names(Bytes prefix, var after, int limit) when !HashSlot.isShared(prefix) ->
+          everywhere(new Operation.Names(prefix, after, shareOf(limit)));
+      case Operation.Count count when !HashSlot.isShared(count.prefix()) -> everywhere(count);
+      case Operation.Scan scan -> whole(scan, new Key(scan.prefix()));
+      case Operation.Names names -> whole(names, new Key(names.prefix()));
+      case Operation.Count count -> whole(count, new Key(count.prefix()));
       case Operation.Fetch draw when KeyDraw.isIn(draw) -> everywhere(draw);
       case Operation.Exec _, Operation.Coordination _, SetRun _, Operation.Fetch _ ->
           throw new IllegalArgumentException("the keys of this operation do not tell its shard");
-      case Operation.Steps steps -> whole(steps, steps.keys().getFirst());
     };
   }
 
@@ -60,11 +57,7 @@ record OperationSplit(int shards) {
   }
 
   private List<Part> everywhere(Operation operation) {
-    List<Part> parts = new ArrayList<>();
-    for (int shard = 0; shard < shards; shard++) {
-      parts.add(new Part(shard, operation, List.of()));
-    }
-    return parts;
+    return IntStream.range(0, shards).mapToObj(n -> new Part(n, operation, List.of())).toList();
   }
 
   /**

@@ -54,16 +54,15 @@ final class OwnReplicaRead extends Actor<OwnReplicaRead.Command> {
       ClientMemory memory) {
     return TimedActor.setup((context, timers) -> {
       timers.startSingleTimer(new TimeUp(), question.timeout());
-      OwnReplicaRead read = new OwnReplicaRead(context, question, replicator, memory);
-      read.ask();
-      return read;
+      return new OwnReplicaRead(context, question, replicator, memory).ask();
     });
   }
 
-  private void ask() {
+  private Behavior<Command> ask() {
     NumberedRead read = new NumberedRead(1, question.read());
     ActorRef<Answers> replyTo = context.messageAdapter(Answers.class, Answered::new);
     replicator.tell(new Replicator.ReadHere(new Replicator.ReadLocal(List.of(read), replyTo)));
+    return this;
   }
 
   @Override
@@ -71,10 +70,7 @@ final class OwnReplicaRead extends Actor<OwnReplicaRead.Command> {
     return switch (command) {
       case Answered(Answers all) when all.answers().isEmpty() -> this; // only progress
       case Answered(Answers all) -> answered(all.answers().getFirst().outcome());
-      case Granted() -> {
-        ask();
-        yield this;
-      }
+      case Granted() -> ask();
       case TimeUp() -> answered(LATE);
     };
   }

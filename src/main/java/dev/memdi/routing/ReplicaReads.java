@@ -4,7 +4,6 @@ import dev.memdi.api.Answers;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Copies;
-import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
@@ -77,42 +76,35 @@ public final class ReplicaReads extends Actor<ReplicaReads.Command> {
       ShardSession.ReadReplicas question, ReplicaRefs refs, List<Peer> peers, ClientMemory memory) {
     return TimedActor.setup((context, timers) -> {
       timers.startSingleTimer(new TimeUp(), question.timeout());
-      ReplicaReads reads = new ReplicaReads(context, question, refs, peers, memory);
-      reads.ask();
-      return reads;
+      return new ReplicaReads(context, question, refs, peers, memory).ask();
     });
   }
 
-  private void ask() {
-    for (Peer peer : voters) {
-      context.spawnAnonymous(readOne(refs, peer, question.key(), context.getSelf()));
-    }
+  private Behavior<Command> ask() {
+    voters.forEach(peer -> context.spawnAnonymous(readOne(peer)));
+    return this;
   }
 
   @Override
   protected Behavior<Command> on(Command command) {
-    switch (command) {
-      case Read(Copies.Copy copy) when !isPaid(copy) -> hasDropped = true;
-      case Read(Copies.Copy copy) -> {
-        copies.removeIf(other -> other.node().equals(copy.node())); // asked twice
-        copies.add(copy);
-        if (copies.size() >= question.needed()) {
-          return end(new Copies(question.voters().size(), copies));
-        }
-      }
-      case Granted() -> {
-        if (hasDropped) {
-          ask();
-        }
-      }
-      case TimeUp() -> {
-        return end(new Copies(question.voters().size(), copies));
-      }
-      case Retired() -> {
-        return end(NO_VOTERS);
-      }
+    return switch (command) {
+      case Read(Copies.Copy copy) -> add(copy);
+      case Granted() -> hasDropped ? ask() : this;
+      case TimeUp() -> end(new Copies(question.voters().size(), copies));
+      case Retired() -> end(NO_VOTERS);
+    };
+  }
+
+  private Behavior<Command> add(Copies.Copy copy) {
+    if (!isPaid(copy)) {
+      hasDropped = true;
+      return this;
     }
-    return this;
+    copies.removeIf(other -> other.node().equals(copy.node())); // asked twice
+    copies.add(copy);
+    return copies.size() < question.needed()
+        ? this
+        : end(new Copies(question.voters().size(), copies));
   }
 
   /** A large copy needs a reservation for all. If that must wait, they are read again. */
@@ -143,29 +135,22 @@ public final class ReplicaReads extends Actor<ReplicaReads.Command> {
    * Reads the key from one replica, whether it leads or not. It asks for the replica's revision
    * first, which dates the absence of a key. A replica without data causes no reply.
    */
-  private static Behavior<Reply> readOne(
-      ReplicaRefs refs, Peer peer, Key key, ActorRef<Command> replyTo) {
-    return Behaviors.setup(context -> {
-      ActorRef<Changes> present = context.messageAdapter(Changes.class, IsAt::new);
-      refs.replica(peer).tell(new ShardReplica.ReadChanges(key.bytes(), 0, present));
+  private Behavior<Reply> readOne(Peer peer) {
+    return Behaviors.setup(child -> {
+      ActorRef<Changes> present = child.messageAdapter(Changes.class, IsAt::new);
+      refs.replica(peer).tell(new ShardReplica.ReadChanges(question.key().bytes(), 0, present));
       return Behaviors.receive(Reply.class)
-          .onMessage(IsAt.class, at -> at(context, refs, peer, key, at.present(), replyTo))
+          .onMessage(IsAt.class, at -> at(child, peer, at.present()))
           .build();
     });
   }
 
-  private static Behavior<Reply> at(
-      ActorContext<Reply> context,
-      ReplicaRefs refs,
-      Peer peer,
-      Key key,
-      Changes present,
-      ActorRef<Command> replyTo) {
+  private Behavior<Reply> at(ActorContext<Reply> child, Peer peer, Changes present) {
     if (present.next() == 0) {
       return Behaviors.stopped();
     }
-    NumberedRead read = new NumberedRead(1, new Operation.Get(key));
-    ActorRef<Answers> answers = context.messageAdapter(Answers.class, Has::new);
+    NumberedRead read = new NumberedRead(1, new Operation.Get(question.key()));
+    ActorRef<Answers> answers = child.messageAdapter(Answers.class, Has::new);
     refs.replicator(peer).tell(new Replicator.ReadLocal(List.of(read), answers));
     return Behaviors.receive(Reply.class)
         .onMessage(
@@ -178,10 +163,9 @@ public final class ReplicaReads extends Actor<ReplicaReads.Command> {
                       ? Optional.of(there)
                       : Optional.empty();
               if (Retirement.successorIn(outcome).isPresent()) {
-                replyTo.tell(new Retired());
+                tellSelf(new Retired());
               } else if (outcome instanceof Outcome.Done || isCollection(outcome)) {
-                replyTo.tell(
-                    new Read(new Copies.Copy(peer.id().name(), present.next() - 1, found)));
+                tellSelf(new Read(new Copies.Copy(peer.id().name(), present.next() - 1, found)));
               }
               return Behaviors.stopped();
             })

@@ -2,7 +2,6 @@ package dev.memdi.routing;
 
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
-import java.util.AbstractList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -15,44 +14,24 @@ import org.jspecify.annotations.Nullable;
  * The routers of all keyspaces of a cluster. Keyspaces can be created and dropped, so each call
  * returns the current routers.
  *
- * @param inOrder in the order of the keyspaces; the first serves requests that name no keyspace
- * @param leaderless those of keyspaces without leaders, which have no shards
+ * @param withLeaders in the order of the keyspaces; the first serves requests that name no keyspace
+ * @param withoutLeaders those of keyspaces without leaders, which have no shards
  * @param internal the keyspace of a shard that no client can use
  */
 public record Routers(
-    List<Router> inOrder, List<Router> leaderless, IntFunction<Optional<Keyspace>> internal) {
-  /** A live view of the routers of keyspaces that can be created and dropped. */
-  private static final class Present extends AbstractList<Router> {
-    private final Supplier<List<Router>> now;
-
-    private Present(Supplier<List<Router>> now) {
-      this.now = now;
-    }
-
-    @Override
-    public Router get(int index) {
-      return now.get().get(index);
-    }
-
-    @Override
-    public int size() {
-      return now.get().size();
-    }
-  }
-
-  public Routers {
-    inOrder = inOrder instanceof Present ? inOrder : List.copyOf(inOrder);
-    leaderless = leaderless instanceof Present ? leaderless : List.copyOf(leaderless);
-  }
+    Supplier<List<Router>> withLeaders,
+    Supplier<List<Router>> withoutLeaders,
+    IntFunction<Optional<Keyspace>> internal) {
 
   /** Creates the routers of a cluster without leaderless keyspaces. */
   public Routers(List<Router> inOrder) {
-    this(inOrder, List.of(), _ -> Optional.empty());
+    List<Router> fixed = List.copyOf(inOrder);
+    this(() -> fixed, List::of, _ -> Optional.empty());
   }
 
   /** Returns these routers with a live view of the routers of leaderless keyspaces. */
   public Routers beside(Supplier<List<Router>> others) {
-    return new Routers(inOrder, new Present(others), internal);
+    return new Routers(withLeaders, others, internal);
   }
 
   /**
@@ -61,17 +40,16 @@ public record Routers(
    * @param keyspaces those of all shards on this node
    */
   public Routers andInternal(IntFunction<Optional<Keyspace>> keyspaces) {
-    return new Routers(inOrder, leaderless, keyspaces);
+    return new Routers(withLeaders, withoutLeaders, keyspaces);
   }
 
   /** Returns these routers, followed by a live view of {@code created}. */
   public Routers and(Supplier<List<Router>> created) {
     List<Router> first = inOrder();
     return new Routers(
-        new Present(
-            new DerivedList<>(
-                created, further -> Stream.concat(first.stream(), further.stream()).toList())),
-        leaderless,
+        new DerivedList<>(
+            created, further -> Stream.concat(first.stream(), further.stream()).toList()),
+        withoutLeaders,
         internal);
   }
 
@@ -87,18 +65,15 @@ public record Routers(
 
   /** Returns these routers, each in a wrapper. */
   public Routers with(Function<Router, Router> wrapper) {
-    return new Routers(
-        new Present(wrapped(wrapper)), new Present(leaderlessWrapped(wrapper)), internal);
+    return new Routers(wrapped(wrapper), leaderlessWrapped(wrapper), internal);
   }
 
-  @Override
   public List<Router> inOrder() {
-    return inOrder instanceof Present present ? present.now.get() : inOrder;
+    return withLeaders.get();
   }
 
-  @Override
   public List<Router> leaderless() {
-    return leaderless instanceof Present present ? present.now.get() : leaderless;
+    return withoutLeaders.get();
   }
 
   /** The routers of all keyspaces, first those with leaders. */

@@ -51,28 +51,10 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * leader's {@link Answers} complete it.
  */
 public final class ShardSession extends TimedActor<ShardSession.Command> {
-  public sealed interface Command
-      permits Submit,
-          ReadOwnReplica,
-          Poll,
-          OpenSnapshot,
-          ResumeSnapshots,
-          ReadLog,
-          ReadReplicas,
-          Raise,
-          LeaderChanged,
-          ViewChanged,
-          Assigned,
-          Dropped,
-          Removed,
-          Finish,
-          Ended,
-          Answered,
-          Rejected,
-          Granted,
-          Flush,
-          Tick,
-          BlockedClients.Event {}
+  public sealed interface Command {}
+
+  /** A message that {@link BlockedClients} handles. */
+  sealed interface OfConsumers extends Command permits BlockedClients.Event {}
 
   /** An operation on keys of this shard. Its callback runs on this actor's thread. */
   public record Submit(Submission submission) implements Command {}
@@ -236,7 +218,7 @@ public final class ShardSession extends TimedActor<ShardSession.Command> {
       case Submit(Submission submission) -> submit(submission);
       case BlockedClients.Event event -> blocked.on(event);
       case Flush _ -> {
-        blocked.beforeFlush();
+        blocked.calls().advance(); // its attempts belong in this burst
         flushing = false;
         sendWaiting();
       }
@@ -383,22 +365,20 @@ public final class ShardSession extends TimedActor<ShardSession.Command> {
   }
 
   private void rejected(RejectedBurst rejected) {
+    PendingRequests requests = core.requests();
+    long burst = rejected.burst();
     switch (rejected.reason()) {
       case RejectedBurst.Reason.NotLeader notLeader -> {
         hasHadLeader |= notLeader.leader().isPresent();
-        core.requests().notAccepted(rejected.burst());
+        requests.notAccepted(burst);
         if (search.rejected(notLeader.leader())) {
           sendWaiting();
         }
       }
-      case RejectedBurst.Reason.Busy busy ->
-          core.requests()
-              .busy(
-                  rejected.burst(), new Refusal.Busy("the queue of shard " + shard + "'s leader"));
-      case RejectedBurst.Reason.OverRate over ->
-          core.requests().busy(rejected.burst(), Refusal.Busy.RATE);
-      case RejectedBurst.Reason.LogFull _ ->
-          core.requests().busy(rejected.burst(), Refusal.Busy.DISK_FULL);
+      case RejectedBurst.Reason.Busy _ ->
+          requests.busy(burst, new Refusal.Busy("the queue of shard " + shard + "'s leader"));
+      case RejectedBurst.Reason.OverRate _ -> requests.busy(burst, Refusal.Busy.RATE);
+      case RejectedBurst.Reason.LogFull _ -> requests.busy(burst, Refusal.Busy.DISK_FULL);
     }
   }
 

@@ -152,8 +152,7 @@ final class SnapshotDownload extends TimedActor<SnapshotDownload.Command> {
     candidates.addAll(leaders);
     opening = Optional.of(whenDone);
     timers.startTimerWithFixedDelay(Retry.class, new Retry(), RETRY, RETRY);
-    ask();
-    return this;
+    return ask();
   }
 
   /** Starts a download for each snapshot in the result of {@link ControlRequest.OpenSnapshots}. */
@@ -184,8 +183,7 @@ final class SnapshotDownload extends TimedActor<SnapshotDownload.Command> {
   private Behavior<Command> resume(String exporter) {
     reader = Optional.of(resolver().resolveActorRef(exporter));
     timers.startTimerWithFixedDelay(KeepAlive.class, new KeepAlive(), KEEP_ALIVE, KEEP_ALIVE);
-    awaitDemand();
-    return this;
+    return awaitDemand();
   }
 
   private ActorRefResolver resolver() {
@@ -205,25 +203,15 @@ final class SnapshotDownload extends TimedActor<SnapshotDownload.Command> {
         timers.cancel(Idle.class);
         timers.startTimerWithFixedDelay(Retry.class, new Retry(), RETRY, RETRY);
         attempts = 0;
-        ask();
-        yield this;
+        yield ask();
       }
       case Retry() -> {
         if (Transfers.of(context.getSystem()).bytesInFlight(repliesTo) > 0) {
           attempts = 0; // a large page is in transit
         }
-        if (++attempts >= MAX_ATTEMPTS) {
-          yield giveUp();
-        }
-        ask();
-        yield this;
+        yield ++attempts >= MAX_ATTEMPTS ? giveUp() : ask();
       }
-      case FollowRedirect() -> {
-        if (opening.isPresent()) {
-          ask();
-        }
-        yield this;
-      }
+      case FollowRedirect() -> opening.isPresent() ? ask() : this;
       case Close() -> close("the snapshot was closed");
       case KeepAlive() -> {
         reader.ifPresent(open ->
@@ -238,10 +226,7 @@ final class SnapshotDownload extends TimedActor<SnapshotDownload.Command> {
         demand.end("another node reads the snapshot");
         yield Behaviors.stopped();
       }
-      case Idle() when progress.get() != progressAtRest -> {
-        awaitDemand();
-        yield this;
-      }
+      case Idle() when progress.get() != progressAtRest -> awaitDemand();
       case Idle() ->
           close(
               "the snapshot was released, since it was not read for %d seconds"
@@ -255,19 +240,17 @@ final class SnapshotDownload extends TimedActor<SnapshotDownload.Command> {
     return Behaviors.stopped();
   }
 
-  private void ask() {
-    if (reader.isPresent()) {
-      reader
-          .get()
-          .tell(
-              chunk.isPresent()
-                  ? new SnapshotExporter.PullChunk(chunk.getAsInt(), repliesTo)
-                  : new SnapshotExporter.Pull(from, repliesTo));
-      return;
+  private Behavior<Command> ask() {
+    if (reader.isEmpty()) {
+      Peer next = candidates.removeFirst();
+      candidates.addLast(next);
+      refs.replicator(next).tell(new Replicator.OpenSnapshot(attempts, repliesTo, rejectionsTo));
+    } else if (chunk.isPresent()) {
+      reader.get().tell(new SnapshotExporter.PullChunk(chunk.getAsInt(), repliesTo));
+    } else {
+      reader.get().tell(new SnapshotExporter.Pull(from, repliesTo));
     }
-    Peer next = candidates.removeFirst();
-    candidates.addLast(next);
-    refs.replicator(next).tell(new Replicator.OpenSnapshot(attempts, repliesTo, rejectionsTo));
+    return this;
   }
 
   private Behavior<Command> opened(SnapshotExporter.Opened opened) {
@@ -325,11 +308,7 @@ final class SnapshotDownload extends TimedActor<SnapshotDownload.Command> {
       case RejectedBurst.Reason.Busy _,
           RejectedBurst.Reason.OverRate _,
           RejectedBurst.Reason.LogFull _ -> {
-        opening
-            .get()
-            .accept(
-                new ShardCopy.Opening.Refused(
-                    new Refusal.Busy("the list of open snapshots of shard " + shard)));
+        refuse(new Refusal.Busy("the list of open snapshots of shard " + shard));
         return Behaviors.stopped();
       }
       case RejectedBurst.Reason.NotLeader(Optional<Peer> leader) ->
@@ -366,19 +345,22 @@ final class SnapshotDownload extends TimedActor<SnapshotDownload.Command> {
   }
 
   /** Stops retrying until the edge requests the next page. */
-  private void awaitDemand() {
+  private Behavior<Command> awaitDemand() {
     progressAtRest = progress.get();
     timers.cancel(Retry.class);
     timers.startSingleTimer(Idle.class, new Idle(), IDLE);
+    return this;
+  }
+
+  private void refuse(Refusal refusal) {
+    opening.ifPresent(whenDone -> whenDone.accept(new ShardCopy.Opening.Refused(refusal)));
   }
 
   private Behavior<Command> giveUp() {
-    opening.ifPresent(whenDone ->
-        whenDone.accept(
-            new ShardCopy.Opening.Refused(
-                new Refusal.Unavailable(
-                    "no leader of shard %d answered within %d seconds"
-                        .formatted(shard, RETRY.multipliedBy(MAX_ATTEMPTS).toSeconds())))));
+    refuse(
+        new Refusal.Unavailable(
+            "no leader of shard %d answered within %d seconds"
+                .formatted(shard, RETRY.multipliedBy(MAX_ATTEMPTS).toSeconds())));
     demand.end("the replica of shard %d that held the snapshot does not answer".formatted(shard));
     return Behaviors.stopped();
   }

@@ -45,8 +45,7 @@ final class WaitingCalls {
     final BlockingCall call;
     final long sinceNanos;
     final Map<Queue, Long> queues = new LinkedHashMap<>(2); // revisions before the attempt
-    ReplyValue.@Nullable Blocked blocked; // by the last attempt that found nothing
-    @Nullable Assurance assurance; // of that attempt
+    BlockingCall.@Nullable Wait wait; // after the last attempt that found nothing
     @Nullable PendingOperation attempt; // in flight
     boolean diverted; // the attempt in flight
     boolean follows; // the attempt in flight was sent behind a write
@@ -61,12 +60,6 @@ final class WaitingCalls {
 
     boolean isAtCoordinator() {
       return diverted || call.shards() != null;
-    }
-
-    BlockingCall.@Nullable Wait state() {
-      return blocked == null || assurance == null
-          ? null
-          : new BlockingCall.Wait(sinceNanos, blocked, assurance);
     }
   }
 
@@ -154,14 +147,11 @@ final class WaitingCalls {
 
   /** Continues a wait that began in a retired shard, whose revisions mean nothing here. */
   private void resume(Waiter waiter, BlockingCall.Wait earlier) {
-    waiter.blocked = earlier.blocked();
-    waiter.assurance = earlier.assurance();
+    waiter.wait = earlier;
     waiter.queues.keySet().forEach(queue -> queue.tried = true);
     waiting.increment();
     retryByTime(waiter, earlier.blocked());
-    if (earlier.blocked().timeoutMillis() > 0) {
-      timeOutAfter(waiter, earlier.blocked().timeoutMillis());
-    }
+    timeOutAfter(waiter, earlier.blocked().timeoutMillis());
     attempt(waiter);
   }
 
@@ -186,7 +176,7 @@ final class WaitingCalls {
       giveUp(waiter);
       return;
     }
-    if (waiter.blocked == null) {
+    if (waiter.wait == null) {
       host.sendWaiting(); // a client that has half-closed still gets an available element
       if (waiter.isAtCoordinator() && clock.nanos() - waiter.sinceNanos < PAUSE.toNanos()) {
         host.schedule(call, PAUSE, () -> end(call)); // the withdrawal would overtake the attempt
@@ -292,7 +282,7 @@ final class WaitingCalls {
         continue;
       }
       queue.served = 0;
-      queue.untried.stream().filter(each -> each.blocked == null).toList().forEach(this::attempt);
+      queue.untried.stream().filter(each -> each.wait == null).toList().forEach(this::attempt);
       queue.untried.clear();
       if (queue.tried && !queue.waiters.isEmpty()) {
         host.poll(shards, queue.key, queue.empty + 1);
@@ -316,18 +306,18 @@ final class WaitingCalls {
 
   private void attempt(Waiter waiter, boolean diverts) {
     BlockingCall call = waiter.call;
-    ReplyValue.Blocked blocked = waiter.blocked;
+    BlockingCall.Wait wait = waiter.wait;
     if (waiter.busy || !waiters.containsKey(call)) {
       return;
     }
-    if (blocked != null && call.ending() != null) {
+    if (wait != null && call.ending() != null) {
       giveUp(waiter);
       return;
     }
     Request request =
-        blocked == null ? call.request() : call.retry(blocked.retry(), clock.epochMillis());
+        wait == null ? call.request() : call.retry(wait.blocked().retry(), clock.epochMillis());
     request = diverts || call.shards() != null ? ExecRouting.ofAttempt(request) : request;
-    Optional<Refusal> refusal = blocked == null ? Optional.empty() : call.refusal();
+    Optional<Refusal> refusal = wait == null ? Optional.empty() : call.refusal();
     if (refusal.isEmpty()) {
       var attempt =
           new Submission(request.within(SessionCore.FOREVER), it -> attemptEnded(waiter, it));
@@ -343,7 +333,7 @@ final class WaitingCalls {
     waiter.queues.keySet().forEach(queue -> queue.diverted += diverts ? 1 : 0);
     waiter.queues.replaceAll((queue, _) ->
         Math.max(queue.changed, waiter.isAtCoordinator() ? call.reached(queue.key) : -1));
-    if (diverts && blocked == null) {
+    if (diverts && wait == null) {
       withdrawAfterPause(waiter, clock.nanos());
     }
     host.flushSoon();
@@ -363,7 +353,7 @@ final class WaitingCalls {
   }
 
   private void attemptEnded(Waiter waiter, Outcome outcome) {
-    boolean wasFirstDiverted = waiter.diverted && waiter.blocked == null;
+    boolean wasFirstDiverted = waiter.diverted && waiter.wait == null;
     if (wasFirstDiverted) {
       host.unschedule(waiter);
     }
@@ -372,7 +362,7 @@ final class WaitingCalls {
       waiter.diverted = false;
       waiter.queues.keySet().forEach(queue -> queue.diverted--);
     }
-    if (wasFirstDiverted && waiter.usesLog && waiter.blocked == null) {
+    if (wasFirstDiverted && waiter.usesLog && waiter.wait == null) {
       attempt(waiter);
     }
   }
@@ -389,10 +379,8 @@ final class WaitingCalls {
     waiter.busy = false;
     waiter.attempt = null;
     switch (outcome) {
-      case Outcome.Done(Result.Replied(ReplyValue.Blocked blocked), Assurance assurance) -> {
-        waiter.assurance = assurance;
-        foundNothing(waiter, blocked);
-      }
+      case Outcome.Done(Result.Replied(ReplyValue.Blocked blocked), Assurance assurance) ->
+          foundNothing(waiter, blocked, assurance);
       case Outcome.Done(Result.Many _, _) -> {} // it was withdrawn in time
       case Outcome.Refused _ when waiter.stalled -> pause(waiter);
       case Outcome.Refused(Refusal.TooLarge _) when waiter.diverted -> {
@@ -403,7 +391,7 @@ final class WaitingCalls {
       default -> {
         waiter.queues.keySet().forEach(queue -> queue.served += served);
         finish(waiter, outcome);
-        if (waiter.blocked != null && outcome instanceof Outcome.Done) {
+        if (waiter.wait != null && outcome instanceof Outcome.Done) {
           waiter.queues.keySet().stream().filter(it -> it.hasTimer).forEach(this::attemptFirst);
         }
         return;
@@ -422,12 +410,12 @@ final class WaitingCalls {
   private static boolean stalls(Waiter waiter, Refusal refusal) {
     return refusal instanceof Refusal.Unavailable
         ? refusal.kind() != RefusalKind.WAIT_CANCELLED && Retirement.successorIn(refusal).isEmpty()
-        : waiter.blocked == null && refusal.kind() == RefusalKind.TRANSACTIONS;
+        : waiter.wait == null && refusal.kind() == RefusalKind.TRANSACTIONS;
   }
 
-  private void foundNothing(Waiter waiter, ReplyValue.Blocked blocked) {
-    boolean isFirst = waiter.blocked == null;
-    waiter.blocked = blocked;
+  private void foundNothing(Waiter waiter, ReplyValue.Blocked blocked, Assurance assurance) {
+    boolean isFirst = waiter.wait == null;
+    waiter.wait = new BlockingCall.Wait(waiter.sinceNanos, blocked, assurance);
     long seen =
         waiter.isAtCoordinator() ? -1 : blocked.seen().index(); // a batch has no revision yet
     waiter.queues.forEach((queue, before) -> {
@@ -438,9 +426,7 @@ final class WaitingCalls {
     if (isFirst) {
       waiting.increment();
       waiter.call.beginsToWait();
-      if (blocked.timeoutMillis() > 0) {
-        timeOutAfter(waiter, blocked.timeoutMillis());
-      }
+      timeOutAfter(waiter, blocked.timeoutMillis());
     }
   }
 
@@ -472,6 +458,9 @@ final class WaitingCalls {
   }
 
   private void timeOutAfter(Waiter waiter, long millis) {
+    if (millis <= 0) {
+      return; // it has no timeout
+    }
     long left = millis - (clock.nanos() - waiter.sinceNanos) / 1_000_000;
     if (left <= 0) {
       waiter.call.timeOut();
@@ -485,11 +474,11 @@ final class WaitingCalls {
   private boolean waitsOn(Waiter waiter, Refusal refusal) {
     if (refusal instanceof Refusal.Busy busy
         && !busy.isLackOfRoom()
-        && (waiter.blocked != null || busy.kind() != RefusalKind.RATE)) {
+        && (waiter.wait != null || busy.kind() != RefusalKind.RATE)) {
       pause(waiter);
       return true;
     }
-    if (waiter.blocked == null || refusal.kind() == RefusalKind.WAIT_CANCELLED) {
+    if (waiter.wait == null || refusal.kind() == RefusalKind.WAIT_CANCELLED) {
       return refusal.kind() == RefusalKind.WAIT_CANCELLED;
     }
     // as in Redis, a key of another type wakes nobody, but it fails a call that another key wakes
@@ -512,7 +501,7 @@ final class WaitingCalls {
         () -> {
           waiter.busy = false;
           waiter.queues.keySet().forEach(this::touch);
-          if (waiter.stalled || waiter.blocked == null) {
+          if (waiter.stalled || waiter.wait == null) {
             attempt(waiter);
           }
         });
@@ -525,7 +514,7 @@ final class WaitingCalls {
   }
 
   private void giveUp(Waiter waiter) {
-    finish(waiter, waiter.call.outcomeAtEnd(waiter.state()));
+    finish(waiter, waiter.call.outcomeAtEnd(waiter.wait));
   }
 
   private void finish(Waiter waiter, Outcome outcome) {
@@ -543,11 +532,11 @@ final class WaitingCalls {
         host.endPoll(shards, queue.key);
       }
     }
-    if (waiter.blocked != null) {
+    if (waiter.wait != null) {
       waiting.decrement();
       host.unschedule(waiter.call);
     }
-    waiter.call.leave(waiter.state());
+    waiter.call.leave(waiter.wait);
     waiter.call.complete(outcome);
   }
 }

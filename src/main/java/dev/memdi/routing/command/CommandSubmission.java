@@ -86,9 +86,8 @@ public final class CommandSubmission {
           new BlockingCall(waits, request.ack(), request.consistency(), request.timeout(), answer);
       router.block(call);
       return Optional.of(call);
-    } else {
-      router.submit(new Submission(request, answer).with(recipient.pacing()));
     }
+    router.submit(new Submission(request, answer).with(recipient.pacing()));
     return Optional.empty();
   }
 

@@ -158,13 +158,13 @@ final class GenerationRouter extends PinnedRouter {
 
   @Override
   public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
-    new RetirementChecks(this, generations).copy(shard, whenDone);
+    new RetirementChecks(this).copy(shard, whenDone);
   }
 
   @Override
   public void raise(
       int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
-    new RetirementChecks(this, generations).raise(shard, floor, timeout, whenDone);
+    new RetirementChecks(this).raise(shard, floor, timeout, whenDone);
   }
 
   /** Passes a refusal on. A retirement first waits until the successor serves. */
@@ -175,7 +175,8 @@ final class GenerationRouter extends PinnedRouter {
             () -> whenRefused.accept(refusal));
   }
 
-  private Consumer<Outcome> ifRetired(
+  /** Runs {@code again} once the successor serves, if the outcome is a retirement. */
+  Consumer<Outcome> ifRetired(
       Duration timeout, Consumer<GenerationRouter> again, Consumer<Outcome> otherwise) {
     return outcome ->
         Retirement.successorIn(outcome)

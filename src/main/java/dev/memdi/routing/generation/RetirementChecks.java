@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * Opens snapshots and raises revisions. Raft does both even for a retired shard, so a read follows
  * each.
  */
-record RetirementChecks(GenerationRouter view, GenerationSwitch generations) {
+record RetirementChecks(GenerationRouter view) {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Operation ANY_READ =
       new Operation.Get(Database.key(Database.SCRIPTS, Bytes.utf8("absent")));
@@ -32,25 +32,22 @@ record RetirementChecks(GenerationRouter view, GenerationSwitch generations) {
             shard,
             opening -> {
               if (opening instanceof ShardCopy.Opening.Opened(ShardCopy copy) && mayRetire()) {
-                read(
-                    shard,
-                    ShardStatus.QUERY,
-                    TIMEOUT,
-                    outcome ->
-                        objection(outcome)
-                            .ifPresentOrElse(
-                                refusal -> {
-                                  copy.close();
-                                  view.passOn(
-                                      refusal,
-                                      TIMEOUT,
-                                      why -> whenDone.accept(new ShardCopy.Opening.Refused(why)));
-                                },
-                                () -> whenDone.accept(opening)));
+                read(shard, ShardStatus.QUERY, TIMEOUT, status -> deliver(copy, status, whenDone));
               } else {
                 whenDone.accept(opening);
               }
             });
+  }
+
+  private void deliver(ShardCopy copy, Outcome status, Consumer<ShardCopy.Opening> whenDone) {
+    Optional<Refusal> refusal = objection(status);
+    if (refusal.isEmpty()) {
+      whenDone.accept(new ShardCopy.Opening.Opened(copy));
+    } else {
+      copy.close();
+      view.passOn(
+          refusal.get(), TIMEOUT, why -> whenDone.accept(new ShardCopy.Opening.Refused(why)));
+    }
   }
 
   private static Optional<Refusal> objection(Outcome status) {
@@ -68,18 +65,10 @@ record RetirementChecks(GenerationRouter view, GenerationSwitch generations) {
    */
   void raise(int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
     Consumer<Outcome> conclude =
-        outcome ->
-            Retirement.successorIn(outcome)
-                .ifPresentOrElse(
-                    successor ->
-                        generations.await(
-                            successor,
-                            timeout,
-                            next -> raiseShare(next, shard, floor, timeout, whenDone),
-                            why -> whenDone.accept(Optional.of(why))),
-                    () ->
-                        whenDone.accept(
-                            isServing(outcome) ? Optional.empty() : objection(outcome)));
+        view.ifRetired(
+            timeout,
+            next -> raiseShare(next, shard, floor, timeout, whenDone),
+            outcome -> whenDone.accept(isServing(outcome) ? Optional.empty() : objection(outcome)));
     view.delegate()
         .raise(
             shard,

@@ -76,7 +76,7 @@ public final class PartitionSession {
           partition.tell(
               new Partition.ReadHere(
                   new Request(read, Ack.ONE, Consistency.ONE, timeout), whenDone));
-      case ShardSession.Poll poll -> poll(poll);
+      case ShardSession.Poll poll -> ask(poll, page -> deliver(poll, page));
       case ShardSession.OpenSnapshot(Consumer<ShardCopy.Opening> whenDone) ->
           partition.tell(new Partition.OpenSnapshot(copy -> whenDone.accept(opening(copy))));
       case ShardSession.ReadReplicas read ->
@@ -88,10 +88,6 @@ public final class PartitionSession {
       default -> {} // these concern only Raft shards
     }
     return Behaviors.same();
-  }
-
-  private void poll(ShardSession.Poll poll) {
-    ask(poll, page -> deliver(poll, page));
   }
 
   /**

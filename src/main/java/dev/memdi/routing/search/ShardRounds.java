@@ -325,10 +325,7 @@ final class ShardRounds {
   }
 
   private List<IndexAnswer.Body> decode(List<Result> results) {
-    long encoded = 0;
-    for (Result result : results) {
-      encoded += IndexCodec.encodedIn(result).length();
-    }
+    long encoded = results.stream().mapToLong(it -> IndexCodec.encodedIn(it).length()).sum();
     long bytes = encoded;
     List<IndexAnswer> answers = new ArrayList<>();
     for (Result result : results) {

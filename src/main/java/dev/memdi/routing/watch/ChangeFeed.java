@@ -15,6 +15,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,15 +46,7 @@ public final class ChangeFeed {
   public record Missed(Changes.Gap gap, String token) implements Item {}
 
   /** The answer to a poll, on its way to the feed's thread. */
-  public static final class Answer {
-    private final WatchPositions asked;
-    private final Runnable effect;
-
-    private Answer(WatchPositions asked, Runnable effect) {
-      this.asked = asked;
-      this.effect = effect;
-    }
-  }
+  public record Answer(WatchPositions asked, Runnable effect) {}
 
   private static final long EVENT_OVERHEAD = 128;
 
@@ -87,9 +80,7 @@ public final class ChangeFeed {
 
   private void makeAllIdle() {
     idle.clear();
-    for (int shard = 0; shard < positions.shards(); shard++) {
-      idle.add(shard);
-    }
+    IntStream.range(0, positions.shards()).forEach(idle::add);
   }
 
   /**

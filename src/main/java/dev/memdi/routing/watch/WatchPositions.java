@@ -25,9 +25,7 @@ public final class WatchPositions {
   private WatchPositions(ShardGeneration generation, long[] next) {
     this.generation = generation;
     this.next = next;
-    for (long position : next) {
-      unknown += position == 0 ? 1 : 0;
-    }
+    this.unknown = (int) Arrays.stream(next).filter(position -> position == 0).count();
   }
 
   static WatchPositions at(Continuation start) {
