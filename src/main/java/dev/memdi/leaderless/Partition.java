@@ -146,15 +146,7 @@ public final class Partition extends TimedActor<PartitionCommand> {
     PartitionPlan plan = parts.plan();
     long answerBytes = parts.answerBytes();
     NodeId self = new NodeId(replica.name(), replica.state().writer());
-    this.nodes =
-        new PartitionNodes(
-            self,
-            plan,
-            parts.transport(),
-            parts.unanswered(),
-            parts.rules(),
-            answerBytes,
-            replica.isOnDisk());
+    this.nodes = parts.nodes(self, replica.isOnDisk());
     this.operations =
         new KeyOperations(
             plan.keyspace(),

@@ -17,6 +17,7 @@ import dev.memdi.leaderless.message.PartitionCommand;
 import dev.memdi.leaderless.message.PartitionTransport;
 import dev.memdi.leaderless.message.UnansweredWrites;
 import dev.memdi.leaderless.replication.AssignmentRequests;
+import dev.memdi.leaderless.replication.PartitionNodes;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -52,6 +53,10 @@ public record PartitionParts(
   LocalReplica replica(
       PartitionState state, Optional<PartitionLog> log, StoredChange.Complete found) {
     return new LocalReplica(self.name(), plan, listener, state, log, found);
+  }
+
+  PartitionNodes nodes(NodeId replica, boolean isOnDisk) {
+    return new PartitionNodes(replica, plan, transport, unanswered, rules, answerBytes, isOnDisk);
   }
 
   /** The keyspace was dropped: frees the memory. */

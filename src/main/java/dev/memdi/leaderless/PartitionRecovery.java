@@ -14,6 +14,7 @@ import dev.memdi.engine.EngineException;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.StoredChange;
 import dev.memdi.leaderless.log.LocalReplica;
+import dev.memdi.leaderless.log.LogMemory;
 import dev.memdi.leaderless.log.LogOpener;
 import dev.memdi.leaderless.log.PartitionFlusher;
 import dev.memdi.leaderless.log.PartitionLoader;
@@ -259,7 +260,7 @@ public final class PartitionRecovery extends TimedActor<PartitionCommand> {
                 }),
             opener.orElseThrow(),
             now.flusher(),
-            MemoryAccount.of(context.getSystem()));
+            new LogMemory(MemoryAccount.of(context.getSystem()), state.table()));
     written.begin(log);
     storage.health().recovering(null);
     boolean isFirst = !log.found().state().hasBegun() && !log.replacesDamaged();

@@ -42,15 +42,7 @@ public final class RemotePartition {
   private RemotePartition(PartitionParts parts, TimerScheduler<PartitionCommand> timers) {
     this.parts = parts;
     this.timers = timers;
-    this.nodes =
-        new PartitionNodes(
-            parts.self(),
-            parts.plan(),
-            parts.transport(),
-            parts.unanswered(),
-            parts.rules(),
-            parts.answerBytes(),
-            false);
+    this.nodes = parts.nodes(parts.self(), false);
     this.requests =
         new RemoteRequests(parts.self(), nodes, parts.rules(), parts.clock(), parts.answerBytes());
     parts.listener().catchesUp(true);

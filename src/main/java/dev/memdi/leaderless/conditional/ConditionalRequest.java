@@ -11,11 +11,14 @@ final class ConditionalRequest {
   private static final DryRun.Effect NOT_RUN =
       new DryRun.Effect(new Outcome.Unknown("nobody has tried it"), false);
 
-  private final Request request;
-  private final long allowance;
-  private final long deadline;
-  private final Consumer<Outcome> whenDone;
-  private DryRun.Effect effect = NOT_RUN;
+  final Request request;
+  final long allowance;
+  final long deadline;
+  final Consumer<Outcome> whenDone;
+
+  /** The result of the dry run, which takes effect if the sequencer accepts the writes. */
+  DryRun.Effect effect = NOT_RUN;
+
   private boolean over;
 
   ConditionalRequest(Request request, long allowance, long deadline, Consumer<Outcome> whenDone) {
@@ -25,29 +28,8 @@ final class ConditionalRequest {
     this.whenDone = whenDone;
   }
 
-  Request request() {
-    return request;
-  }
-
   Operation.Write write() {
     return (Operation.Write) request.operation();
-  }
-
-  long allowance() {
-    return allowance;
-  }
-
-  long deadline() {
-    return deadline;
-  }
-
-  /** The result of the dry run, which takes effect if the sequencer accepts the writes. */
-  DryRun.Effect effect() {
-    return effect;
-  }
-
-  void effect(DryRun.Effect result) {
-    effect = result;
   }
 
   /** Whether it was answered already. */
@@ -60,10 +42,6 @@ final class ConditionalRequest {
     boolean isFirst = !over;
     over = true;
     return isFirst;
-  }
-
-  Consumer<Outcome> whenDone() {
-    return whenDone;
   }
 
   void answer(Outcome outcome) {

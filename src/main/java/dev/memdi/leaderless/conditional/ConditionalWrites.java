@@ -293,9 +293,9 @@ public final class ConditionalWrites {
 
   /** The latest deadline of the round. */
   private long deadline() {
-    long latest = round.getFirst().deadline();
+    long latest = round.getFirst().deadline;
     for (ConditionalRequest request : round) {
-      latest = request.deadline() - latest > 0 ? request.deadline() : latest;
+      latest = request.deadline - latest > 0 ? request.deadline : latest;
     }
     return latest;
   }
@@ -364,8 +364,8 @@ public final class ConditionalWrites {
     int run = 0;
     for (long bytes = 0; run < round.size() && bytes < ROUND_BYTES; run++) {
       ConditionalRequest request = round.get(run);
-      request.effect(run(dryRun, request));
-      bytes += SizeEstimate.of(request.effect().outcome());
+      request.effect = run(dryRun, request);
+      bytes += SizeEstimate.of(request.effect.outcome());
     }
     postponeAfter(run);
     dryRun.propose(proposals);
@@ -381,8 +381,8 @@ public final class ConditionalWrites {
 
   /** An edge reserves only its own copy of an answer. This node builds and encodes another. */
   private DryRun.Effect run(DryRun dryRun, ConditionalRequest request) {
-    if (request.allowance() != Allowance.ANY) {
-      return dryRun.run(request.write(), request.allowance());
+    if (request.allowance != Allowance.ANY) {
+      return dryRun.run(request.write(), request.allowance);
     }
     int copies = storesNoValue(request.write()) ? 1 : COPIES_OF_ANSWER;
     long affordable = Math.max(4 * ROUND_BYTES, (account.affordable() + paid.bytes()) / copies);
@@ -440,17 +440,17 @@ public final class ConditionalWrites {
 
   private void finish(DotSet writes) {
     for (ConditionalRequest request : endRound()) {
-      DryRun.Effect effect = request.effect();
+      DryRun.Effect effect = request.effect;
       if (!(effect.outcome() instanceof Outcome.Done(Result result, _))) {
         request.answer(effect.outcome());
       } else if (request.end()) {
-        Ack ack = request.request().ack();
+        Ack ack = request.request.ack();
         waiting.add(
             result,
             effect.changes() ? writes : DotSet.NONE,
             waitsForQuorum && ack == Ack.ONE ? Ack.QUORUM : ack,
-            request.deadline(),
-            request.whenDone());
+            request.deadline,
+            request.whenDone);
       }
     }
     next();

@@ -174,17 +174,16 @@ final class DryRun {
     List<Version> visible = KeyReader.visible(table.contents(), key, all, now, siblings.shown());
     versions.put(key, visible.size());
     all.forEach(version -> stamp = Math.max(stamp, version.stamp()));
-    elements.shows(key, visible.stream().findFirst().flatMap(Version::header).map(Header::type));
-    visible.stream()
-        .findFirst()
-        .ifPresent(shown -> {
-          if (shown.isHeader()) {
-            CollectionType type = shown.header().orElseThrow().type();
-            keys.put(key, type, shown.stamp(), shown.deadline());
-          } else {
-            keys.put(StoredValue.of(key.bytes(), shown.value(), shown.stamp(), shown.deadline()));
-          }
-        });
+    Optional<Version> first = visible.stream().findFirst();
+    Optional<CollectionType> type = first.flatMap(Version::header).map(Header::type);
+    elements.shows(key, type);
+    first.ifPresent(shown -> {
+      if (type.isPresent()) {
+        keys.put(key, type.get(), shown.stamp(), shown.deadline());
+      } else {
+        keys.put(StoredValue.of(key.bytes(), shown.value(), shown.stamp(), shown.deadline()));
+      }
+    });
   }
 
   /** The stamp of the last write. */
@@ -205,15 +204,15 @@ final class DryRun {
         Timing timing =
             stored.deadline() == old.deadline() ? old : new Timing(stored.deadline(), at);
         Header header = new Header(stored.type(), timing.setAt());
-        writes.add(row, before, seen, at, timing.deadline(), header);
+        writes.add(
+            row, before, seen, dot -> Optional.of(new Version(dot, at, timing.deadline(), header)));
       } else {
+        Optional<StoredValue> value = Optional.ofNullable(stored);
         writes.add(
             row,
             before,
             seen,
-            at,
-            stored == null ? Version.NO_DEADLINE : stored.deadline(),
-            Optional.ofNullable(stored).map(StoredValue::value));
+            dot -> value.map(it -> new Version(dot, at, it.deadline(), it.value())));
       }
     });
   }

@@ -213,6 +213,10 @@ final class DryRunElements {
 
   private void propose(ProposedWrites writes, Key row, long stamp, Optional<Bytes> value) {
     List<Version> versions = state.get(row).versions();
-    writes.add(row, versions, state.seen(row), stamp, Version.NO_DEADLINE, value);
+    writes.add(
+        row,
+        versions,
+        state.seen(row),
+        dot -> value.map(it -> new Version(dot, stamp, Version.NO_DEADLINE, it)));
   }
 }

@@ -60,12 +60,8 @@ public final class ElementNeeds {
         .flatMap(step ->
             switch (step) {
               case Step.Alter alter -> rows(alter.key(), alter.type(), names(alter.edit()));
-              case Step.Inspect(
-                      Operation.Elements(
-                          Key key,
-                          var type,
-                          ElementQuery.Named(List<Bytes> names))) ->
-                  rows(key, type, names);
+              case Step.Inspect(var read) when read.query() instanceof ElementQuery.Named named ->
+                  rows(read.key(), read.type(), named.names());
               default -> Stream.empty();
             });
   }
@@ -97,7 +93,7 @@ public final class ElementNeeds {
    * @param table knows which keys hold collections
    */
   static boolean dependsOnAll(Operation.Write write, KeyTable table) {
-    return mayReadAny(write)
+    return steps(write).anyMatch(ElementNeeds::mayReadAny)
         || write.keys().stream()
             .filter(key -> needsAll(write, key))
             .anyMatch(key -> mayBeCollection(table, key));
@@ -109,14 +105,12 @@ public final class ElementNeeds {
         || ElementCells.any(table.contents(), key).isPresent();
   }
 
-  private static boolean mayReadAny(Operation.Write write) {
-    return steps(write)
-        .anyMatch(step ->
-            switch (step) {
-              case Step.Alter alter -> alter.edit() instanceof ElementEdit.Take;
-              case Step.Inspect inspect -> !(inspect.read().query() instanceof ElementQuery.Named);
-              default -> false;
-            });
+  private static boolean mayReadAny(Step step) {
+    return switch (step) {
+      case Step.Alter alter -> alter.edit() instanceof ElementEdit.Take;
+      case Step.Inspect inspect -> !(inspect.read().query() instanceof ElementQuery.Named);
+      default -> false;
+    };
   }
 
   /** The sample to take, if a write does nothing else. */
@@ -136,20 +130,16 @@ public final class ElementNeeds {
     return watches(write, key)
         || steps(write)
             .filter(step -> step.keys().contains(key))
-            .anyMatch(step ->
-                switch (step) {
-                  case Step.Alter alter ->
-                      alter.edit() instanceof ElementEdit.Take
-                          || alter.edit() instanceof ElementEdit.Remove;
-                  case Step.Inspect inspect ->
-                      !(inspect.read().query() instanceof ElementQuery.Named);
-                  case Step.Make(Operation.Change change) ->
-                      change instanceof Operation.Set || change instanceof Operation.Delete;
-                  case Step.Retime(_, var ttl, _) ->
-                      ttl.filter(left -> !left.isPositive()).isPresent();
-                  case Step.Copy _ -> true;
-                  default -> false;
-                });
+            .anyMatch(step -> mayReadAny(step) || mayRemove(step));
+  }
+
+  private static boolean mayRemove(Step step) {
+    return switch (step) {
+      case Step.Alter alter -> alter.edit() instanceof ElementEdit.Remove;
+      case Step.Make(Operation.Set _), Step.Make(Operation.Delete _), Step.Copy _ -> true;
+      case Step.Retime(_, var ttl, _) -> ttl.filter(left -> !left.isPositive()).isPresent();
+      default -> false;
+    };
   }
 
   /**

@@ -18,10 +18,7 @@ public record CompressedContext(Replaced seen, Optional<Long> retired, DotSet sh
         .knownToAll()
         .filter(known -> seen.writes().containsAll(known.writes()))
         .map(known -> {
-          DotSet shown = DotSet.NONE;
-          for (Version version : versions.versions()) {
-            shown = known.writes().contains(version.dot()) ? shown.union(version.dot()) : shown;
-          }
+          DotSet shown = Version.dots(versions.versions(), it -> known.writes().contains(it.dot()));
           Replaced rest = new Replaced(known.compress(seen.writes()), seen.entries());
           return new CompressedContext(rest, Optional.of(known.name()), shown);
         })

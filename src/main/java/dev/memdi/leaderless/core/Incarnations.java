@@ -1,5 +1,6 @@
 package dev.memdi.leaderless.core;
 
+import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,21 +16,16 @@ public record Incarnations(Map<String, List<Long>> processes) {
   public static final Incarnations UNKNOWN = new Incarnations(Map.of());
 
   private static final long STEP = 0x9E3779B97F4A7C15L;
-  private static final long BACK = inverse(STEP);
+
+  /** The number that gives 1 when it is multiplied by {@link #STEP}. */
+  private static final long BACK =
+      BigInteger.valueOf(STEP).modInverse(BigInteger.TWO.pow(Long.SIZE)).longValue();
+
   private static final long MAX_STEPS = 1L << 32;
 
   /** The writer that follows a reset in the same process. */
   static long next(long writer) {
     return writer + STEP;
-  }
-
-  /** The number that gives 1 when it is multiplied by this odd one. */
-  private static long inverse(long odd) {
-    long inverse = odd;
-    for (int i = 0; i < 6; i++) {
-      inverse *= 2 - odd * inverse; // twice as many bits are right
-    }
-    return inverse;
   }
 
   /** Whether a writer equals an earlier one, or follows it in the same process. */

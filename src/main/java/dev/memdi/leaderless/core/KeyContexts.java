@@ -77,7 +77,7 @@ final class KeyContexts {
 
   /** See {@link PartitionState#openHash}. */
   int hash() {
-    return 31 * open.hashCode() + ranges.stream().mapToInt(Range::hashCode).sum();
+    return 31 * open.hash() + ranges.stream().mapToInt(Range::hashCode).sum();
   }
 
   int size() {

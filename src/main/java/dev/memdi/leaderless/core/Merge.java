@@ -85,11 +85,9 @@ public final class Merge {
     return last;
   }
 
-  /** The counter entry of the same writer, if {@code version} is a counter entry. */
+  /** The counter entry of the same writer as {@code version}. */
   private static Optional<Version> counter(List<Version> versions, Version version) {
-    return version.isCounter()
-        ? versions.stream().filter(each -> each.isCounterOf(version.dot().writer())).findFirst()
-        : Optional.empty();
+    return versions.stream().filter(each -> each.isCounterOf(version.dot().writer())).findFirst();
   }
 
   private static boolean has(List<Version> versions, Dot dot) {

@@ -111,17 +111,11 @@ final class OpenContext {
     closed.forEach(key -> put(key, of(key).without(known.apply(key))));
   }
 
-  @Override
-  public int hashCode() {
+  int hash() {
     int hash = 0;
     for (Group group : groups.values()) {
       hash += group.hash();
     }
     return hash;
-  }
-
-  @Override
-  public boolean equals(Object other) {
-    return other instanceof OpenContext context && byKey().equals(context.byKey());
   }
 }

@@ -1,10 +1,8 @@
 package dev.memdi.leaderless.core;
 
-import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.leaderless.core.version.Dot;
 import dev.memdi.leaderless.core.version.DotSet;
-import dev.memdi.leaderless.core.version.Header;
 import dev.memdi.leaderless.core.version.KeyVersions;
 import dev.memdi.leaderless.core.version.Version;
 import java.util.ArrayList;
@@ -44,25 +42,9 @@ public final class ProposedWrites {
    *
    * @param before all versions of the key, which the write replaces
    * @param seen their causal context
-   * @param value empty to delete the key
+   * @param written the new version with its dot; empty to delete the key
    */
   public void add(
-      Key key,
-      List<Version> before,
-      DotSet seen,
-      long stamp,
-      long deadline,
-      Optional<Bytes> value) {
-    add(key, before, seen, dot -> value.map(set -> new Version(dot, stamp, deadline, set)));
-  }
-
-  /** Adds a write of a collection's header to the proposal. */
-  public void add(
-      Key key, List<Version> before, DotSet seen, long stamp, long deadline, Header header) {
-    add(key, before, seen, dot -> Optional.of(new Version(dot, stamp, deadline, header)));
-  }
-
-  private void add(
       Key key, List<Version> before, DotSet seen, Function<Dot, Optional<Version>> written) {
     Dot dot = new Dot(writer, used + items.size() + 1);
     List<Version> after = new ArrayList<>();

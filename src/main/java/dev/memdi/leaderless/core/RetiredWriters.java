@@ -4,6 +4,7 @@ import dev.memdi.leaderless.core.version.DotSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 
 /**
@@ -22,7 +23,7 @@ public final class RetiredWriters {
   private static final int KEPT = 16;
 
   private final LeaderlessRules rules;
-  private final Map<Long, RetiredEntries> kept =
+  private final SequencedMap<Long, RetiredEntries> kept =
       new LinkedHashMap<>(); // by name, the latest one last
   private final Map<String, Long> reported = new TreeMap<>(); // by each node in its last message
   private final Map<String, Long> reached = new TreeMap<>(); // the latest one that each node had
@@ -61,10 +62,9 @@ public final class RetiredWriters {
   }
 
   private void keep() {
-    kept.remove(latest.name());
-    kept.put(latest.name(), latest);
+    kept.putLast(latest.name(), latest);
     if (kept.size() > KEPT) {
-      kept.remove(kept.keySet().iterator().next());
+      kept.pollFirstEntry();
     }
   }
 

@@ -167,20 +167,15 @@ public final class KeyExpiry {
   private DotSet hidden(List<Version> versions, List<Version> left, long now) {
     Optional<Version> expired =
         VisibleVersions.expiredValues(versions, now).stream().max(Version.BY_STAMP);
-    DotSet hidden = DotSet.NONE;
-    for (Version version : left) {
-      boolean isHidden =
-          version.isCounter()
-              ? !version.isCancelled() && VisibleVersions.isExpired(version, versions, now)
-              : !showsSiblings
-                  && !version.isHeader()
-                  && expired
-                      .filter(last -> Version.BY_STAMP.compare(version, last) < 0)
-                      .isPresent();
-      if (isHidden) {
-        hidden = hidden.union(version.dot());
-      }
-    }
-    return hidden;
+    return Version.dots(
+        left,
+        version ->
+            version.isCounter()
+                ? !version.isCancelled() && VisibleVersions.isExpired(version, versions, now)
+                : !showsSiblings
+                    && !version.isHeader()
+                    && expired
+                        .filter(last -> Version.BY_STAMP.compare(version, last) < 0)
+                        .isPresent());
   }
 }

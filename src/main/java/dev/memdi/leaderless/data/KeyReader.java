@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -296,11 +297,8 @@ public final class KeyReader {
     return new DrawnKey(among, drawn.stream().findFirst());
   }
 
-  private interface Visitor {
-    boolean visit(Key key, Version version);
-  }
-
-  private void visit(Bytes prefix, Optional<Key> after, boolean values, Visitor visitor) {
+  private void visit(
+      Bytes prefix, Optional<Key> after, boolean values, BiPredicate<Key, Version> visitor) {
     long now = clock.epochMillis();
     Optional<Key> inside = after.filter(key -> key.bytes().compareTo(prefix) >= 0);
     Bytes rows = TableKeys.of(prefix);
@@ -313,7 +311,7 @@ public final class KeyReader {
           Key key = TableKeys.owner(row);
           return visible(contents, key, versions, now, showsSiblings).stream()
               .findFirst()
-              .map(shown -> visitor.visit(key, shown))
+              .map(shown -> visitor.test(key, shown))
               .orElse(true);
         };
     Bytes from = inside.map(TableKeys::of).map(Key::bytes).orElse(rows);

@@ -85,10 +85,7 @@ public final class LocalWrites {
 
   /** Deletes some of the present versions of a key, if there are any. */
   void deleteVersions(Key key, List<Version> versions, Predicate<Version> which) {
-    DotSet replaced = DotSet.NONE;
-    for (Version version : versions) {
-      replaced = which.test(version) ? replaced.union(version.dot()) : replaced;
-    }
+    DotSet replaced = Version.dots(versions, which);
     if (!replaced.isEmpty()) {
       delete(key, Replaced.of(replaced), nextStamp(versions));
     }
@@ -163,10 +160,7 @@ public final class LocalWrites {
     }
     Optional<Version> value = VisibleVersions.value(versions, clock.epochMillis());
     if (value.isPresent()) {
-      DotSet replaced = DotSet.NONE;
-      for (Version version : versions) {
-        replaced = version.isCounter() ? replaced : replaced.union(version.dot());
-      }
+      DotSet replaced = Version.dots(versions, version -> !version.isCounter());
       Dot dot =
           state.set(key, Replaced.of(replaced), value.get().stamp(), deadline, value.get().value());
       note(key, dot);

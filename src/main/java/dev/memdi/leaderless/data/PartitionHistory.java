@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -134,13 +133,7 @@ public final class PartitionHistory {
       long size = SizeEstimate.of(new Changes(0, 0, 0, false, List.of(event)));
       changes.addLast(new Change(position, event, size));
       bytes += size;
-      for (Iterator<Question> each = waiting.iterator(); each.hasNext(); ) {
-        Question question = each.next();
-        if (isAbout(event, question)) {
-          each.remove();
-          answered.add(question);
-        }
-      }
+      waiting.removeIf(question -> isAbout(event, question) && answered.add(question));
       trim();
     }
     for (Question question : answered) {

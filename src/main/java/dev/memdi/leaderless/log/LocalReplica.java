@@ -36,7 +36,6 @@ public final class LocalReplica {
 
   private final StoredWrites stored;
   private final OtherReplicas others;
-  private boolean awaited;
   private boolean isUpToDate;
   private long epoch;
   private long erasure;
@@ -186,8 +185,7 @@ public final class LocalReplica {
 
   /** Sets whether this node waits until all replicas have its writes on disk. */
   public void awaitDisk(boolean wait) {
-    awaited = wait && log.isPresent();
-    stored.await(awaited);
+    stored.await(wait && log.isPresent());
   }
 
   /**
@@ -197,7 +195,7 @@ public final class LocalReplica {
   public void save(Map<Key, DotSet> written, boolean force) {
     log.ifPresent(present -> {
       present.unsaved().add(written);
-      present.write(complete(), force || awaited);
+      present.write(complete(), force || stored.isAwaited());
     });
     if (!isUpToDate && log.isPresent() && others.othersKeptAll()) {
       isUpToDate = true;

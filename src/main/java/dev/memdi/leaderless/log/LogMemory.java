@@ -9,7 +9,7 @@ import dev.memdi.memory.Use;
  * Pays for what the log of a partition in the heap holds beside its table: writes on their way to
  * the disk, and the old values that a snapshot keeps alive.
  */
-final class LogMemory {
+public final class LogMemory {
   /** Counting in steps keeps small writes away from the counters that all threads share. */
   private static final long STEP = 64 << 10;
 
@@ -27,7 +27,7 @@ final class LogMemory {
   private long removedAtSnapshot;
   private long tableAtSnapshot; // 0 without a snapshot
 
-  LogMemory(MemoryAccount account, KeyTable table) {
+  public LogMemory(MemoryAccount account, KeyTable table) {
     this.account = account;
     this.table = table;
     this.pending = account.reserve(Use.REPLICATION);

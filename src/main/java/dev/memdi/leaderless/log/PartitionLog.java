@@ -9,7 +9,6 @@ import dev.memdi.leaderless.core.Put;
 import dev.memdi.leaderless.core.StoredChange;
 import dev.memdi.leaderless.core.UnsavedChanges;
 import dev.memdi.leaderless.core.version.DotSet;
-import dev.memdi.memory.MemoryAccount;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -68,17 +67,6 @@ public final class PartitionLog {
    * @param flusher empty if the table is in the heap
    */
   public PartitionLog(
-      PartitionStorage storage,
-      PartitionState state,
-      RetainedSegments retained,
-      ActorRef<DurableLog.Reply> replyTo,
-      ActorRef<Object> opener,
-      Optional<PartitionFlusher> flusher,
-      MemoryAccount account) {
-    this(storage, state, retained, replyTo, opener, flusher, new LogMemory(account, state.table()));
-  }
-
-  private PartitionLog(
       PartitionStorage storage,
       PartitionState state,
       RetainedSegments retained,

@@ -40,13 +40,11 @@ public sealed interface PartitionMessage extends PartitionCommand {
           case SyncRequest wanted -> 8L * wanted.hashes().size();
           case Forwarded forwarded -> OperationSize.of(forwarded.request().operation());
           case Answered answered -> SizeEstimate.of(answered.outcome());
-          case ReplicaAck ack -> 0;
-          case SyncAck ack -> 0;
+          case ReplicaAck _, SyncAck _, SliceAck _ -> 0;
           case ReadRequest read ->
               read.keys().stream().mapToLong(key -> 8L + key.bytes().length()).sum();
           case ReadResponse response -> response.put().bytes();
           case Slice slice -> slice.bytes().length();
-          case SliceAck ack -> 0;
           case WatchRequest watch -> watch.prefix().length();
           case WatchResponse watch -> SizeEstimate.of(watch.changes());
           case Compressed compressed -> compressed.report().sizeEstimate() - OTHER_BYTES;
@@ -59,11 +57,20 @@ public sealed interface PartitionMessage extends PartitionCommand {
     ReplicaStatus status();
 
     /** Returns this message with all its version vectors changed. */
-    Report with(UnaryOperator<DotSet> change);
-  }
+    default Report with(UnaryOperator<DotSet> change) {
+      ReplicaStatus status = status().with(change);
+      return switch (this) {
+        case Replicate states -> new Replicate(from(), status, changed(states.put(), change));
+        case ReplicaAck ack -> new ReplicaAck(from(), status, ack.asks());
+        case SyncAck ack -> new SyncAck(from(), status, ack.follows());
+        case ReadResponse read ->
+            new ReadResponse(from(), status, read.number(), changed(read.put(), change));
+      };
+    }
 
-  private static Put with(UnaryOperator<DotSet> change, Put put) {
-    return new Put(change.apply(put.versionVector()), put.items());
+    private static Put changed(Put put, UnaryOperator<DotSet> change) {
+      return new Put(change.apply(put.versionVector()), put.items());
+    }
   }
 
   /**
@@ -80,24 +87,14 @@ public sealed interface PartitionMessage extends PartitionCommand {
   /**
    * The whole states of some keys, for replication, read repair, anti-entropy and hinted handoff.
    */
-  record Replicate(String from, ReplicaStatus status, Put put) implements Report {
-    @Override
-    public Replicate with(UnaryOperator<DotSet> change) {
-      return new Replicate(from, status.with(change), PartitionMessage.with(change, put));
-    }
-  }
+  record Replicate(String from, ReplicaStatus status, Put put) implements Report {}
 
   /**
    * The sender's status, which also acknowledges {@link Replicate}.
    *
    * @param asks whether the sender wants the receiver's status
    */
-  record ReplicaAck(String from, ReplicaStatus status, boolean asks) implements Report {
-    @Override
-    public ReplicaAck with(UnaryOperator<DotSet> change) {
-      return new ReplicaAck(from, status.with(change), asks);
-    }
-  }
+  record ReplicaAck(String from, ReplicaStatus status, boolean asks) implements Report {}
 
   /** The hashes of a page of a full sync. The answer is {@link SyncAck} or {@link SyncRequest}. */
   record SyncDigest(String from, PageDigest digest) implements PartitionMessage {}
@@ -121,12 +118,7 @@ public sealed interface PartitionMessage extends PartitionCommand {
    *
    * @param follows whether the page followed the previous one; otherwise the sender starts again
    */
-  record SyncAck(String from, ReplicaStatus status, boolean follows) implements Report {
-    @Override
-    public SyncAck with(UnaryOperator<DotSet> change) {
-      return new SyncAck(from, status.with(change), follows);
-    }
-  }
+  record SyncAck(String from, ReplicaStatus status, boolean follows) implements Report {}
 
   /** A request that the sender can't execute, since its replica is not complete. */
   record Forwarded(String from, long number, Request request) implements PartitionMessage {}
@@ -149,13 +141,7 @@ public sealed interface PartitionMessage extends PartitionCommand {
   }
 
   /** The answer to {@link ReadRequest}. */
-  record ReadResponse(String from, ReplicaStatus status, long number, Put put) implements Report {
-    @Override
-    public ReadResponse with(UnaryOperator<DotSet> change) {
-      return new ReadResponse(
-          from, status.with(change), number, PartitionMessage.with(change, put));
-    }
-  }
+  record ReadResponse(String from, ReplicaStatus status, long number, Put put) implements Report {}
 
   /**
    * A part of a message that is too large for the transport. The answer is {@link SliceAck}.

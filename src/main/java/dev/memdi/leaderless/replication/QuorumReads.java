@@ -319,11 +319,7 @@ public final class QuorumReads {
   }
 
   private static DotSet vectors(Map<String, Put> answers) {
-    DotSet vectors = DotSet.NONE;
-    for (Put answer : answers.values()) {
-      vectors = vectors.union(answer.versionVector());
-    }
-    return vectors;
+    return answers.values().stream().map(Put::versionVector).reduce(DotSet.NONE, DotSet::union);
   }
 
   private void readRepair(String node, Put answer) {

@@ -4,6 +4,8 @@ import dev.memdi.leaderless.core.RetiredEntries;
 import dev.memdi.leaderless.core.RetiredWriters;
 import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.message.PartitionMessage;
+import dev.memdi.leaderless.message.PartitionMessage.Compressed;
+import dev.memdi.leaderless.message.PartitionMessage.Report;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -42,46 +44,36 @@ final class VectorCompression {
 
   /** Returns the message without the retired entries that the node has too. */
   PartitionMessage compress(String node, PartitionMessage message) {
-    if (!(message instanceof PartitionMessage.Report report)) {
+    if (!(message instanceof Report report)) {
       return message;
     }
     retired.update(report.status().versionVector());
-    return retired
-        .latest()
-        .<PartitionMessage>map(latest -> compressed(latest.name(), retired.knownTo(node), report))
-        .orElse(message);
-  }
-
-  private PartitionMessage.Compressed compressed(
-      long latest, Optional<RetiredEntries> known, PartitionMessage.Report report) {
-    return known
-        .map(same ->
-            new PartitionMessage.Compressed(
-                self,
-                latest,
-                same.name(),
-                report.with(vector -> sent.change(same, vector, same::compress))))
-        .orElseGet(() ->
-            new PartitionMessage.Compressed(
-                self, latest, PartitionMessage.Compressed.WHOLE, report));
+    RetiredEntries latest = retired.latest().orElse(null);
+    if (latest == null) {
+      return message;
+    }
+    RetiredEntries same = retired.knownTo(node).orElse(null);
+    if (same == null) {
+      return new Compressed(self, latest.name(), Compressed.WHOLE, report);
+    }
+    Report rest = report.with(vector -> sent.change(same, vector, same::compress));
+    return new Compressed(self, latest.name(), same.name(), rest);
   }
 
   /** Restores a message. It stays compressed if this node does not know the omitted entries. */
   PartitionMessage expand(PartitionMessage message) {
-    if (message instanceof PartitionMessage.Compressed compressed) {
+    if (message instanceof Compressed compressed) {
       retired.reported(compressed.from(), Optional.of(compressed.retired()));
-      return compressed.leftOut() == PartitionMessage.Compressed.WHOLE
-          ? compressed.report()
-          : restored(compressed);
+      return compressed.leftOut() == Compressed.WHOLE ? compressed.report() : restored(compressed);
     }
-    if (message instanceof PartitionMessage.Report report) {
+    if (message instanceof Report report) {
       retired.reported(report.from(), Optional.empty());
     }
     return message;
   }
 
-  private PartitionMessage restored(PartitionMessage.Compressed compressed) {
-    PartitionMessage.Report report = compressed.report();
+  private PartitionMessage restored(Compressed compressed) {
+    Report report = compressed.report();
     return retired
         .find(compressed.leftOut(), report.status().versionVector())
         .<PartitionMessage>map(

@@ -25,7 +25,6 @@ import dev.memdi.leaderless.message.PartitionMessage;
 import dev.memdi.leaderless.replication.PartitionNodes;
 import dev.memdi.leaderless.replication.QuorumReads;
 import dev.memdi.leaderless.replication.WaitingWrites;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -297,11 +296,7 @@ public final class Coordinator {
         execute(pending);
       }
     } else {
-      Duration left = request.timeout().dividedBy(2);
-      submit(
-          new Request(request.operation(), request.ack(), request.consistency(), left),
-          whenDone,
-          unreserved);
+      submit(request.within(request.timeout().dividedBy(2)), whenDone, unreserved);
     }
   }
 

@@ -11,6 +11,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -68,9 +69,7 @@ final class MixedSteps {
               next();
             }
             case Outcome.Refused(Refusal refusal) -> {
-              for (int i = 0; i < count; i++) {
-                results.add(new Result.Failed(refusal));
-              }
+              results.addAll(Collections.nCopies(count, new Result.Failed(refusal)));
               next();
             }
             default -> whenDone.accept(outcome);

@@ -115,10 +115,7 @@ public record Growth(ClusterSurvey cluster, ShardGeneration serving) {
     boolean isNear = usableNodes() >= maxNodes(serving.shards()) || median() > 0.5;
     int needed = target() > 0 ? target() : new Growth(cluster.withMoreNodes(1), serving).target();
     int next = needed > 0 ? needed : steps().findFirst().orElse(0);
-    if (!isNear || next == 0) {
-      return Progress.NONE;
-    }
-    if (fitting(next) > 0) {
+    if (!isNear || next == 0 || fitting(next) > 0) {
       return Progress.NONE;
     }
     boolean awaitsNode = target() == 0 && median() <= 0.5;

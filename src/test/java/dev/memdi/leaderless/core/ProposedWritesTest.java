@@ -18,8 +18,12 @@ class ProposedWritesTest {
     DotSet vector = DotSet.ofRun(1, 1, 20).union(DotSet.ofRun(2, 1, 30));
     DotSet open = DotSet.of(new Dot(3, 4));
     Key value = Key.utf8("value");
-    writes.add(value, List.of(), vector, 1, Version.NO_DEADLINE, Optional.of(value.bytes()));
-    writes.add(Key.utf8("gone"), List.of(), vector.union(open), 2, 0, Optional.empty());
+    writes.add(
+        value,
+        List.of(),
+        vector,
+        dot -> Optional.of(new Version(dot, 1, Version.NO_DEADLINE, value.bytes())));
+    writes.add(Key.utf8("gone"), List.of(), vector.union(open), _ -> Optional.empty());
     Put put = writes.take();
     assertThat(put.versionVector()).isEqualTo(vector.union(put.brings()));
     assertThat(put.items())

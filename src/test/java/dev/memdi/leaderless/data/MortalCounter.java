@@ -18,7 +18,6 @@ import dev.memdi.leaderless.core.ProposedWrites;
 import dev.memdi.leaderless.core.Put;
 import dev.memdi.leaderless.core.RetiredWriters;
 import dev.memdi.leaderless.core.version.DotSet;
-import dev.memdi.leaderless.core.version.Version;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -84,13 +83,7 @@ public final class MortalCounter {
 
     /** Deletes as a conditional write does, after a quorum read. */
     private void deleteWithCondition() {
-      proposed.add(
-          KEY,
-          table.get(KEY),
-          state.seen(KEY),
-          Version.stampAt(epochMillis()),
-          Version.NO_DEADLINE,
-          Optional.empty());
+      proposed.add(KEY, table.get(KEY), state.seen(KEY), _ -> Optional.empty());
       Put decided = proposed.take();
       proposed.use(decided);
       state.merge(decided);

@@ -54,7 +54,7 @@ class PartitionLogTest {
             stores
                 .map(present -> new PartitionStorage.InEngine(table, present, () -> 0, () -> false))
                 .map(engine -> new PartitionFlusher(engine, flushes::add, done -> log.on(done))),
-            Accounts.ample());
+            new LogMemory(Accounts.ample(), table));
     log.begin(opened(Complete.NOT, false));
   }
 

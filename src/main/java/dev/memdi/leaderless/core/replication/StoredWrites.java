@@ -30,7 +30,7 @@ public final class StoredWrites {
     awaited = wait;
   }
 
-  boolean isAwaited() {
+  public boolean isAwaited() {
     return awaited;
   }
 

@@ -12,17 +12,8 @@ final class Runs {
   private Runs() {}
 
   static boolean contains(long[] runs, long count) {
-    int low = 0;
-    int high = runs.length / 2; // the first run that begins after the count
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      if (runs[2 * middle] <= count) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low > 0 && count <= runs[2 * low - 1];
+    int at = Arrays.binarySearch(runs, count);
+    return at >= 0 || (-at - 1) % 2 == 1; // an end of a run, or between its two ends
   }
 
   @SuppressWarnings("ReferenceEquality") // fast, and a needless comparison does no harm

@@ -2,7 +2,9 @@ package dev.memdi.leaderless.core.version;
 
 import dev.memdi.api.Bytes;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * One version of a key. Concurrent writes leave several: the siblings.
@@ -49,6 +51,15 @@ public record Version(
   /** A key that holds a collection. */
   public Version(Dot dot, long stamp, long deadline, Header header) {
     this(dot, stamp, deadline, Bytes.EMPTY, Optional.empty(), Optional.of(header));
+  }
+
+  /** The dots of the versions that meet a condition. */
+  public static DotSet dots(List<Version> versions, Predicate<Version> which) {
+    DotSet dots = DotSet.NONE;
+    for (Version version : versions) {
+      dots = which.test(version) ? dots.union(version.dot) : dots;
+    }
+    return dots;
   }
 
   /** The first stamp of a millisecond. */

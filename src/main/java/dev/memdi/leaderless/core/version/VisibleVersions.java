@@ -150,8 +150,7 @@ public final class VisibleVersions {
    */
   public static boolean isExpired(Version counter, List<Version> versions, long now) {
     for (Version version : versions) {
-      if (!version.isCounter()
-          && !version.isHeader()
+      if (version.isValue()
           && version.deadline() <= now
           && counter.stamp() < Version.stampAt(version.expiresAt())) {
         return true;
