@@ -213,9 +213,11 @@ public final class KeyValues {
 
   /** Reads a key. Refused if it holds a collection, such as a {@linkplain #hashes hash}. */
   public CompletionStage<Optional<Result.Found>> get(Key key) {
-    return done(new Operation.Get(key))
-        .thenApply(
-            result -> result instanceof Result.Found found ? Optional.of(found) : Optional.empty());
+    return done(new Operation.Get(key)).thenApply(KeyValues::found);
+  }
+
+  private static Optional<Result.Found> found(Result result) {
+    return result instanceof Result.Found found ? Optional.of(found) : Optional.empty();
   }
 
   public CompletionStage<Boolean> contains(Key key) {
@@ -229,13 +231,7 @@ public final class KeyValues {
    */
   public CompletionStage<List<Optional<Result.Found>>> getMany(List<Key> keys) {
     return done(new Operation.GetMany(keys), Result.Many.class)
-        .thenApply(many ->
-            many.results().stream()
-                .map(r ->
-                    r instanceof Result.Found found
-                        ? Optional.of(found)
-                        : Optional.<Result.Found>empty())
-                .toList());
+        .thenApply(many -> many.results().stream().map(KeyValues::found).toList());
   }
 
   public CompletionStage<Result.Written> set(Key key, Bytes value) {
@@ -244,9 +240,7 @@ public final class KeyValues {
 
   /** Sets a key that expires {@code ttl} after the write. */
   public CompletionStage<Result.Written> set(Key key, Bytes value, Duration ttl) {
-    return done(
-        new Operation.Set(key, value, new Expiry.After(ttl), Condition.ALWAYS),
-        Result.Written.class);
+    return setIf(Condition.ALWAYS, key, value, ttl);
   }
 
   /**
@@ -294,8 +288,7 @@ public final class KeyValues {
   /** Returns the remaining TTL of a key of any type; empty if it has none, or does not exist. */
   public CompletionStage<Optional<Duration>> ttl(Key key) {
     return done(new Operation.Contains(key))
-        .thenApply(result ->
-            result instanceof Result.Found found ? found.ttl() : Optional.<Duration>empty());
+        .thenApply(result -> found(result).flatMap(Result.Found::ttl));
   }
 
   /** Lets a key of any type expire after {@code ttl}. Returns false if it does not exist. */

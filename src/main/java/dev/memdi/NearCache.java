@@ -146,7 +146,7 @@ public final class NearCache<V> extends TypedMap<V> implements AutoCloseable {
     long begun = nanos.getAsLong();
     Texts.await(store.scan(prefix.concat(NO_NAME), Optional.empty(), 1));
     if (!isWatched()) {
-      switchTo(Texts.begun(store.watch(prefix, this::reported, this::missed)));
+      switchTo(Texts.begun(store.watch(prefix, this::reported, this::missed), Watch::close));
     }
     synchronized (slots) {
       checkedAt = begun;

@@ -182,13 +182,10 @@ public final class Texts {
    * has begun: every later change is reported.
    */
   public Watch watch(String prefix, Consumer<Change> change, Consumer<Changes.Gap> gap) {
-    return begun(
-        store.watch(
-            Bytes.utf8(prefix),
-            event ->
-                change.accept(
-                    new Change(event.key().bytes().utf8(), event.value().map(Bytes::utf8))),
-            gap));
+    Consumer<Changes.Event> decoded =
+        event ->
+            change.accept(new Change(event.key().bytes().utf8(), event.value().map(Bytes::utf8)));
+    return begun(store.watch(Bytes.utf8(prefix), decoded, gap), Watch::close);
   }
 
   /** Publishes a message; see {@link PubSub#publish}. */
@@ -220,12 +217,8 @@ public final class Texts {
         Subscription::close);
   }
 
-  /** Waits until a watch has begun. */
-  static Watch begun(CompletionStage<Watch> watch) {
-    return begun(watch, Watch::close);
-  }
-
-  private static <T> T begun(CompletionStage<T> stage, Consumer<T> close) {
+  /** Waits until a watch or a subscription has begun. */
+  static <T> T begun(CompletionStage<T> stage, Consumer<T> close) {
     try {
       return await(stage);
     } catch (UnknownOutcomeException e) { // interrupted: nobody else could close it

@@ -13,7 +13,6 @@ import dev.memdi.api.resharding.Continuation;
 import dev.memdi.client.protocol.ChangesQuestion;
 import dev.memdi.client.protocol.ClientRequest;
 import dev.memdi.client.protocol.ClusterMap;
-import dev.memdi.client.protocol.QuorumReadRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -203,9 +202,7 @@ public final class ClusterClient implements AutoCloseable {
       if (closed) {
         whenRefused.accept(new Refusal.Unavailable(CLOSED));
       } else {
-        execute(
-            new PendingChanges(
-                keyspace, question, whenDone, whenContinued, whenRefused, System.nanoTime()));
+        execute(PendingRead.ofChanges(keyspace, question, whenDone, whenContinued, whenRefused));
       }
     }
 
@@ -217,8 +214,7 @@ public final class ClusterClient implements AutoCloseable {
         Consumer<Copies> whenDone,
         Consumer<Refusal> whenRefused) {
       int shard = maps.shardOf(keyspace, new Operation.Get(key));
-      QuorumReadRequest request = new QuorumReadRequest(0, keyspace, shard, key, all, timeout);
-      execute(new PendingQuorumRead(request, whenDone, whenRefused, System.nanoTime()));
+      execute(PendingRead.ofCopies(keyspace, shard, key, all, timeout, whenDone, whenRefused));
     }
   }
 

@@ -94,7 +94,7 @@ record StoredEntries<K, V>(
     return pages.next().stream()
         .map(entry ->
             new Stored<>(
-                read(keyType, withoutPrefix(entry.key())),
+                read(keyType, entry.key().bytes().from(prefix.length())),
                 read(valueType, entry.value()),
                 entry.revision()))
         .toList();
@@ -147,11 +147,6 @@ record StoredEntries<K, V>(
       await(store.delete(former));
     }
     return place.key();
-  }
-
-  private Bytes withoutPrefix(Key key) {
-    byte[] all = key.bytes().array();
-    return Bytes.copyOf(all, prefix.length(), all.length);
   }
 
   private Bytes write(Class<?> type, Object object) {

@@ -2,7 +2,6 @@ package dev.memdi.client.protocol;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
-import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.ChangesCodec;
 
@@ -18,9 +17,5 @@ public record ChangesAnswer(long sequence, boolean moved, Changes changes) imple
     ByteWriter out = NodeAnswer.begin(sequence, CHANGES | causes | (moved ? MOVED : 0));
     ChangesCodec.write(changes, out);
     return out.toBytes();
-  }
-
-  static ChangesAnswer read(long sequence, boolean moved, boolean causes, ByteReader in) {
-    return new ChangesAnswer(sequence, moved, ChangesCodec.read(in, causes));
   }
 }

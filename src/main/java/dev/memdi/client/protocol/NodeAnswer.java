@@ -3,6 +3,7 @@ package dev.memdi.client.protocol;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.ChangesCodec;
 import dev.memdi.api.codec.MalformedBytesException;
 
 /** The answer to a {@link ClientMessage}: its number, a byte of flags, and the content. */
@@ -44,8 +45,8 @@ public sealed interface NodeAnswer
     boolean moved = (flags & MOVED) != 0;
     return switch (flags & ~MOVED) {
       case 0 -> ClientAnswer.read(sequence, moved, in);
-      case CHANGES -> ChangesAnswer.read(sequence, moved, false, in);
-      case CHANGES | CAUSES -> ChangesAnswer.read(sequence, moved, true, in);
+      case CHANGES -> new ChangesAnswer(sequence, moved, ChangesCodec.read(in, false));
+      case CHANGES | CAUSES -> new ChangesAnswer(sequence, moved, ChangesCodec.read(in, true));
       case CONTINUATION -> ContinuationAnswer.read(sequence, in);
       case NO_SESSION -> new UnknownSession(sequence, moved);
       case QUORUM_READ -> QuorumReadAnswer.read(sequence, moved, in);

@@ -7,8 +7,6 @@ import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.codec.ResultCodec;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /** The answer to a {@link QuorumReadRequest} that is not refused. */
@@ -28,16 +26,13 @@ public record QuorumReadAnswer(long sequence, boolean moved, Copies copies) impl
 
   static QuorumReadAnswer read(long sequence, boolean moved, ByteReader in) {
     int voters = (int) in.takeUpTo(Integer.MAX_VALUE, "the number of replicas");
-    int count = in.takeCount("replicas");
-    List<Copies.Copy> copies = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      copies.add(
-          new Copies.Copy(
-              in.takeText(),
-              in.takeUpTo(Long.MAX_VALUE, "a revision"),
-              found(ResultCodec.read(in))));
-    }
-    return new QuorumReadAnswer(sequence, moved, new Copies(voters, copies));
+    return new QuorumReadAnswer(
+        sequence, moved, new Copies(voters, in.takeList("replicas", () -> takeCopy(in))));
+  }
+
+  private static Copies.Copy takeCopy(ByteReader in) {
+    return new Copies.Copy(
+        in.takeText(), in.takeUpTo(Long.MAX_VALUE, "a revision"), found(ResultCodec.read(in)));
   }
 
   private static Optional<Result.Found> found(Result result) {
