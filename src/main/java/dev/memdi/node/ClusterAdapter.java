@@ -143,14 +143,13 @@ final class ClusterAdapter implements MembershipActions {
     ClusterSettings.Discovery discovery = settings.discovery();
     boolean needsSeeds = !holdsData && discovery.joins() && !discovery.findsOthers();
     ActorRef<Downing.Command> downing =
-        system.systemActorOf(
+        spawn(
             Downing.create(
                 needsSeeds ? Optional.of(self) : Optional.empty(),
                 node -> membership.down(node.address())),
-            "memdi-downing",
-            Props.empty());
+            "memdi-downing");
     ActorRef<CrashDetector.Command> crashDetector =
-        system.systemActorOf(
+        spawn(
             CrashDetector.create(
                 self,
                 new SplittableRandom(~self.incarnation()),
@@ -160,8 +159,7 @@ final class ClusterAdapter implements MembershipActions {
                   downing.tell(new Downing.Dead(dead));
                   guardian.tell(new NodeGuardian.NodeCrashed(dead));
                 }),
-            "memdi-lifelines",
-            Props.empty());
+            "memdi-lifelines");
     ActorRef<PeerLinks.Command> links =
         system.systemActorOf(
             links(), PeerLinks.NAME, DispatcherSelector.fromConfig(Settings.DATA_PATH));
@@ -172,18 +170,16 @@ final class ClusterAdapter implements MembershipActions {
           links.tell(new PeerLinks.ViewChanged(view));
         };
     ActorRef<ClusterView> views =
-        system.systemActorOf(
+        spawn(
             Behaviors.receiveMessage(view -> {
               admission.tell(new AdmissionController.ViewChanged(view));
               crashDetector.tell(new CrashDetector.ViewChanged(view));
               downing.tell(new Downing.ViewChanged(view));
               return Behaviors.same();
             }),
-            "memdi-views",
-            Props.empty());
-    system.systemActorOf(
-        DownedWhileAlive.create(membership), "memdi-taken-for-dead", Props.empty());
-    system.systemActorOf(Members.create(clock, views), "memdi-members", Props.empty());
+            "memdi-views");
+    spawn(DownedWhileAlive.create(membership), "memdi-taken-for-dead");
+    spawn(Members.create(clock, views), "memdi-members");
     join(memory, findings);
   }
 
@@ -193,21 +189,15 @@ final class ClusterAdapter implements MembershipActions {
       return;
     }
     if (!PekkoMembership.hasDowningProvider(system)) {
-      system.systemActorOf(
-          Rejoining.create(Merging.start(system, clock), holdsData, findings),
-          "memdi-rejoining",
-          Props.empty());
+      spawn(Rejoining.create(Merging.start(system, clock), holdsData, findings), "memdi-rejoining");
     }
     SecretWatch secrets = new SecretWatch(system, all, findings, this::stopWhenStarted);
     if (!discovery.findsOthers()) {
-      system.systemActorOf(
-          Joining.create(clock, settings.seeds(), settings.expect()),
-          "memdi-joining",
-          Props.empty());
+      spawn(Joining.create(clock, settings.seeds(), settings.expect()), "memdi-joining");
       return;
     }
     NodeSource source = discovery.dns().<NodeSource>map(this::dns).orElseGet(this::registries);
-    system.systemActorOf(
+    spawn(
         Discovery.create(
             clock,
             secrets.following(source),
@@ -215,8 +205,11 @@ final class ClusterAdapter implements MembershipActions {
             discovery.othersLost(),
             holdsData,
             memory),
-        Discovery.NAME,
-        Props.empty());
+        Discovery.NAME);
+  }
+
+  private <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {
+    return system.systemActorOf(behavior, name, Props.empty());
   }
 
   private NodeSource dns(Address name) {

@@ -11,6 +11,7 @@ import dev.memdi.api.Seats;
 import dev.memdi.catalog.CatalogWriter;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
+import dev.memdi.catalog.entry.NodeEntries;
 import dev.memdi.cluster.LeaderPreference;
 import dev.memdi.cluster.actor.Actor;
 import dev.memdi.cluster.admission.AdmissionStatus;
@@ -157,12 +158,12 @@ public final class NodeGuardian extends Actor<NodeGuardian.Command> {
   private final ActorRef<Administrator.Command> administrator;
   private final Channels channels;
   private final LeaderDirectory leaders;
-  private final WithoutDataCheck withoutData;
 
   private final Optional<MissingShardRecords> missingRecords;
   private final PeerKeyspaces peerKeyspaces;
   private final NodeParts parts;
   private ClusterView view = ClusterView.EMPTY;
+  private boolean isUnfit;
   private LeaderPreference preference = LeaderPreference.SPREAD;
   private LeaderPreference catalogPreference = LeaderPreference.SPREAD;
   private AssignmentsChanged assignments =
@@ -178,12 +179,6 @@ public final class NodeGuardian extends Actor<NodeGuardian.Command> {
   private NodeGuardian(ActorContext<Command> context, NodeParts parts) {
     super(context);
     this.parts = parts;
-    this.withoutData =
-        new WithoutDataCheck(
-            parts.self().id().name(),
-            parts.settings().node().holdsData(),
-            parts.membership()::stopAsUnfit);
-
     this.leaders = new LeaderDirectory();
     MessageSender sender =
         new MessageSender(
@@ -322,7 +317,7 @@ public final class NodeGuardian extends Actor<NodeGuardian.Command> {
           }
           missingRecords.ifPresent(present -> present.catalogChanged(followed.catalog()));
           peerKeyspaces.catalogChanged(followed.catalog());
-          withoutData.catalogChanged(followed.catalog());
+          stopIfDataIsExpected(followed.catalog());
           leaderless.catalogChanged(followed.catalog());
         }
       }
@@ -330,6 +325,24 @@ public final class NodeGuardian extends Actor<NodeGuardian.Command> {
       case DescribeSessions describe -> describe.replyTo().tell(sessions());
     }
     return this;
+  }
+
+  /**
+   * Stops a node without data if its cluster would take it for one that has replicas. Replicas in
+   * memory or in a database leave no directory that the start could refuse.
+   */
+  private void stopIfDataIsExpected(ClusterCatalog followed) {
+    String name = parts.self().id().name();
+    if (!isUnfit
+        && !parts.settings().node().holdsData()
+        && NodeEntries.mayHaveReplicas(followed.node(name))) {
+      isUnfit = true;
+      String why =
+          ("memdi.node.holds-data is off, but the cluster counts on replicas of %1$s. Drain it"
+                  + " first: start it with holds-data = on, and run memdi drain %1$s --wait")
+              .formatted(name);
+      parts.membership().stopAsUnfit(why);
+    }
   }
 
   private void erase(Erasure run) {

@@ -12,16 +12,14 @@ import dev.memdi.node.shard.ShardSpawner;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.raft.ShardReplica;
-import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardRouter;
 import dev.memdi.routing.ShardSession;
 import dev.memdi.routing.generation.CreatedRouter;
-import dev.memdi.store.capacity.KeyspaceUse;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 
@@ -130,7 +128,9 @@ public final class CatalogReplica {
     }
     for (int earlier : valid.earlier()) {
       if (deleted.add(earlier)) { // of an earlier run of this node
-        end(spawn(earlier, Optional.empty(), new DirectReads(parts.clock()), change -> {}));
+        end(
+            spawner.catalogReplica(
+                keyspace(earlier), List.of(), new DirectReads(parts.clock()), change -> {}));
       }
     }
     generation = valid.generation();
@@ -178,11 +178,9 @@ public final class CatalogReplica {
     }
     ShardSpawner.NodeSession present = session;
     ActorRef<ShardReplica.Command> started =
-        spawn(
-            generation,
-            Optional.of(valid.initialVoters())
-                .filter(initialVoters -> !initialVoters.isEmpty())
-                .map(ShardSpawner::initialVoters),
+        spawner.catalogReplica(
+            keyspace(generation),
+            valid.initialVoters(),
             present.reads(),
             change -> {
               context.tell(new LeaderChanged(change));
@@ -195,20 +193,6 @@ public final class CatalogReplica {
     });
     follower = Optional.of(spawnFollower());
     return Optional.of(new Generations.Started(generation, direct));
-  }
-
-  private ActorRef<ShardReplica.Command> spawn(
-      int ofGeneration,
-      Optional<ShardBootstrap.InitialVoters> initialVoters,
-      DirectReads reads,
-      Consumer<LeaderChange> leaders) {
-    return spawner.replica(
-        keyspace(ofGeneration),
-        number(ofGeneration),
-        initialVoters,
-        KeyspaceUse.unlimited(),
-        reads,
-        leaders);
   }
 
   private ActorRef<?> spawnFollower() {

@@ -10,29 +10,27 @@ import java.util.function.ToDoubleFunction;
 
 /** The metrics of the data directory's disk, and of the work of the engines. */
 final class StorageMeters {
+  private final MeterRegistry meters;
   private volatile List<EngineStatistics> engines = List.of();
 
   StorageMeters(MeterRegistry meters) {
+    this.meters = meters;
     count(
         "memdi.engine.cache.hits",
         "Blocks that were read from the cache",
-        EngineStatistics::cacheHits,
-        meters);
+        EngineStatistics::cacheHits);
     count(
         "memdi.engine.cache.misses",
         "Blocks that were not in the cache",
-        EngineStatistics::cacheMisses,
-        meters);
+        EngineStatistics::cacheMisses);
     count(
         "memdi.engine.stall.seconds",
         "Time for which writes to stores were stalled; a flush counts after 2 s",
-        engine -> engine.stallMicros() / 1e6,
-        meters);
+        engine -> engine.stallMicros() / 1e6);
     count(
         "memdi.engine.errors",
         "Errors of the engines, such as failed compactions",
-        EngineStatistics::errors,
-        meters);
+        EngineStatistics::errors);
     Gauge.builder(
             "memdi.engine.pending.compaction.bytes",
             () -> sum(EngineStatistics::pendingCompactionBytes))
@@ -53,11 +51,7 @@ final class StorageMeters {
     engines = now;
   }
 
-  private void count(
-      String name,
-      String description,
-      ToDoubleFunction<EngineStatistics> figure,
-      MeterRegistry meters) {
+  private void count(String name, String description, ToDoubleFunction<EngineStatistics> figure) {
     FunctionCounter.builder(name, this, all -> all.sum(figure))
         .description(description)
         .register(meters);

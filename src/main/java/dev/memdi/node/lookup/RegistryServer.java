@@ -3,6 +3,7 @@ package dev.memdi.node.lookup;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.access.Access;
+import dev.memdi.access.AccessControl;
 import dev.memdi.access.OpenPorts;
 import dev.memdi.config.AccessSettings;
 import dev.memdi.config.Settings;
@@ -45,7 +46,9 @@ public final class RegistryServer {
         Behaviors.empty(), "registry", DispatcherSelector.fromConfig(Settings.DATA_PATH));
     try {
       PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-      Access access = NodeAccess.open(system, settings, new SystemClock(), meters);
+      Access access =
+          NodeAccess.open(
+              system, settings, new SystemClock(), meters, AccessControl.Cluster.none());
       NodeAccess.check(OpenPorts.http(settings.node()), access, settings);
       InetSocketAddress address =
           HttpEdge.serveRegistry(

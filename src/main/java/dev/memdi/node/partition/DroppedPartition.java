@@ -28,27 +28,25 @@ final class DroppedPartition {
       ActorRef<PartitionCommand> partition, Optional<PartitionStorage> log) {
     return Behaviors.setup(context -> {
       context.watchWith(partition, new Ended());
-      return Behaviors.receive(Object.class)
-          .onMessage(
-              Ended.class,
-              ended -> {
-                log.ifPresent(present -> delete(present, context));
-                return log.isPresent() ? Behaviors.same() : Behaviors.stopped();
-              })
-          .onMessage(
-              DurableLog.Discarded.class,
-              deleted ->
-                  deleted.failure().isPresent()
-                      ? tryAgain(log.orElseThrow(), deleted.failure().get(), context)
-                      : dispose(log.orElseThrow(), context))
-          .onMessage(
-              DamagedLog.Disposed.class,
-              disposed ->
-                  disposed.failure().isPresent()
-                      ? tryAgain(log.orElseThrow(), disposed.failure().get(), context)
-                      : deleteStores(log.orElseThrow(), context))
-          .build();
+      return Behaviors.receiveMessage(
+          message -> log.isEmpty() ? Behaviors.stopped() : on(message, log.get(), context));
     });
+  }
+
+  private static Behavior<Object> on(
+      Object message, PartitionStorage log, ActorContext<Object> context) {
+    return switch (message) {
+      case Ended _ -> delete(log, context);
+      case DurableLog.Discarded deleted ->
+          deleted.failure().isPresent()
+              ? tryAgain(log, deleted.failure().get(), context)
+              : dispose(log, context);
+      case DamagedLog.Disposed disposed ->
+          disposed.failure().isPresent()
+              ? tryAgain(log, disposed.failure().get(), context)
+              : deleteStores(log, context);
+      default -> Behaviors.unhandled();
+    };
   }
 
   private static Behavior<Object> tryAgain(
@@ -84,8 +82,9 @@ final class DroppedPartition {
         .build();
   }
 
-  private static void delete(PartitionStorage log, ActorContext<Object> context) {
+  private static Behavior<Object> delete(PartitionStorage log, ActorContext<Object> context) {
     context.spawnAnonymous(
         DurableLog.delete(log.name(), log.plugins(), context.getSelf().narrow()));
+    return Behaviors.same();
   }
 }

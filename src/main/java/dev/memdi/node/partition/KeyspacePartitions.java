@@ -61,6 +61,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /** This node's part in one keyspace without leaders. */
 public final class KeyspacePartitions {
+  private final ActorContext<?> context;
   private final LeaderlessKeyspace keyspace;
   private final List<ActorRef<PartitionCommand>> partitions = new ArrayList<>();
   private final List<PartitionStorage> logs = new ArrayList<>(); // empty if there is no disk
@@ -90,6 +91,7 @@ public final class KeyspacePartitions {
       LeaderlessKeyspace keyspace,
       Supplier<PartitionBudget.Share> share,
       boolean isInitial) {
+    this.context = context;
     this.keyspace = keyspace;
     this.share = share;
     ActorLocator locator = new ActorLocator(context.getSystem());
@@ -116,16 +118,13 @@ public final class KeyspacePartitions {
               keyspace.copies(),
               keyspace.siblings(),
               isInitial);
-      startPartition(context, plan, transport(plan, locator, sender), sequencer);
+      startPartition(plan, transport(plan, locator, sender), sequencer);
     }
-    this.digestReads = digestReads(context, locator, sender);
+    this.digestReads = digestReads(locator, sender);
   }
 
   private void startPartition(
-      ActorContext<?> context,
-      PartitionPlan plan,
-      PartitionTransport transport,
-      Sequencer sequencer) {
+      PartitionPlan plan, PartitionTransport transport, Sequencer sequencer) {
     decisions.add(plan.decisions());
     // A keyspace that is created again has another number, so earlier tokens get a gap.
     long incarnation = parts.self().id().incarnation() + keyspace.number();
@@ -181,8 +180,7 @@ public final class KeyspacePartitions {
             DispatcherSelector.sameAsParent()));
   }
 
-  private ActorRef<DigestReads.Command> digestReads(
-      ActorContext<?> context, ActorLocator locator, MessageSender sender) {
+  private ActorRef<DigestReads.Command> digestReads(ActorLocator locator, MessageSender sender) {
     String name = "digests-" + keyspace.id();
     PeerSender<DigestMessage> transport = new PeerSender<>(name, locator, sender);
     return context.spawn(
@@ -232,8 +230,9 @@ public final class KeyspacePartitions {
    *
    * @param catalog the router of its keyspace
    */
-  void agree(ActorContext<?> context, int expect, Router catalog) {
+  void agree(Router catalog) {
     if (keyspace.copies() != LeaderlessKeyspace.EVERYWHERE) {
+      int expect = parts.settings().cluster().expect();
       agreement =
           Optional.of(
               context.spawn(
@@ -262,7 +261,7 @@ public final class KeyspacePartitions {
   }
 
   /** Deletes the partitions. Returns one actor for each, which stops when its partition is gone. */
-  List<ActorRef<?>> drop(ActorContext<?> context) {
+  List<ActorRef<?>> drop() {
     isDropped = true;
     parts.board().dropped(report);
     agreement.ifPresent(context::stop);

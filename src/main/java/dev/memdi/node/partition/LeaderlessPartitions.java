@@ -66,18 +66,14 @@ public final class LeaderlessPartitions {
       started.viewChanged(view);
     }
     members.ifPresent(started::membersChanged);
-    catalog.ifPresent(router -> started.agree(context, expect(), router));
+    catalog.ifPresent(started::agree);
     return started;
-  }
-
-  private int expect() {
-    return parts.settings().cluster().expect();
   }
 
   /** Deletes a keyspace. Returns an actor for each partition, which stops when that is gone. */
   public List<ActorRef<?>> drop(KeyspacePartitions dropped) {
     keyspaces.remove(dropped);
-    return dropped.drop(context);
+    return dropped.drop();
   }
 
   /** The partitions of a dropped keyspace have ended. */
@@ -98,7 +94,7 @@ public final class LeaderlessPartitions {
       Supplier<Optional<Router>> sequencerRouter) {
     sequencer.createWith(administration, sequencerRouter);
     catalog = Optional.of(catalogRouter);
-    keyspaces.forEach(keyspace -> keyspace.agree(context, expect(), catalogRouter));
+    keyspaces.forEach(keyspace -> keyspace.agree(catalogRouter));
   }
 
   public void viewChanged(ClusterView changed) {

@@ -1,6 +1,7 @@
 package dev.memdi.node.shard;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Clock;
 import dev.memdi.api.Keyspace;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.cluster.peer.PeerNote;
@@ -43,7 +44,9 @@ import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.store.Store;
 import dev.memdi.store.StoreBounds;
 import dev.memdi.store.StoreListener;
+import dev.memdi.store.capacity.KeySamples;
 import dev.memdi.store.capacity.KeyspaceUse;
+import dev.memdi.store.eviction.KeySample;
 import dev.memdi.table.layered.ReplicaStores;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -121,7 +124,7 @@ public final class ShardSpawner {
     peers.serve(
         PeerNote.Topic.SCRIPTS,
         (_, note) -> lua.longScripts().kill(note.name().utf8()) ? note.name() : Bytes.EMPTY);
-    SharedKeySamples.share(parts.memory().samples(), peers, parts.clock());
+    share(parts.memory().samples(), parts.clock());
     this.indexes =
         new NodeIndexes(
             parts, peers, caches.account().guard(), context.getSystem().settings().config());
@@ -143,6 +146,21 @@ public final class ShardSpawner {
                 parts.storeRules().resharding()));
   }
 
+  /** Sends the samples of this node's leaders to the other nodes, and takes theirs. */
+  private void share(KeySamples samples, Clock clock) {
+    samples.sendBy((shard, sample) -> {
+      var note = new PeerNote(PeerNote.Topic.EVICTION, 0, shard, Bytes.EMPTY, sample.toBytes());
+      // a silent node would get a long queue of outdated samples
+      peers.nodes().stream().filter(peers::answers).forEach(node -> peers.send(node, note));
+    });
+    peers.serve(
+        PeerNote.Topic.EVICTION,
+        (_, note) -> {
+          samples.put((int) note.number(), KeySample.read(note.body()), clock.nanos() / 1_000_000);
+          return Bytes.EMPTY;
+        });
+  }
+
   /** This node's part in the copies of reshardings. */
   public CopyService copies() {
     return copies;
@@ -151,13 +169,13 @@ public final class ShardSpawner {
   /**
    * Creates the actors of a keyspace's shards, in their order.
    *
-   * @param initialVoters the initial voters of each shard, if the catalog names them
+   * @param initialVoters those of each shard; none unless the catalog names them
    * @param use counts what the replicas hold
    * @param leaders receives each change of a leader
    */
   public List<ShardActors> spawn(
       Keyspace keyspace,
-      IntFunction<Optional<ShardBootstrap.InitialVoters>> initialVoters,
+      IntFunction<List<CreatedKeyspace.InitialVoter>> initialVoters,
       BootstrapGate gate,
       KeyspaceUse use,
       Consumer<LeaderChange> leaders) {
@@ -252,12 +270,6 @@ public final class ShardSpawner {
         CoordinatorThreads.ofCoroutines(context.getSystem()));
   }
 
-  public static ShardBootstrap.InitialVoters initialVoters(
-      List<CreatedKeyspace.InitialVoter> initialVoters) {
-    return new ShardBootstrap.InitialVoters(
-        initialVoters.stream().map(voter -> new Peer(voter.id(), voter.address())).toList());
-  }
-
   /** Creates this node's session with a shard. */
   public NodeSession session(int shard) {
     return new NodeSession(
@@ -276,24 +288,22 @@ public final class ShardSpawner {
   }
 
   /**
-   * Creates a replica of a shard.
+   * Creates a replica of the catalog, whose keyspace has one shard.
    *
    * @param direct lets this node read from it
    * @param leaders receives each change of its leader
    */
-  public ActorRef<ShardReplica.Command> replica(
+  public ActorRef<ShardReplica.Command> catalogReplica(
       Keyspace keyspace,
-      int shard,
-      Optional<ShardBootstrap.InitialVoters> initialVoters,
-      KeyspaceUse use,
+      List<CreatedKeyspace.InitialVoter> initialVoters,
       DirectReads direct,
       Consumer<LeaderChange> leaders) {
     return replica(
         keyspace,
-        shard,
+        keyspace.first(),
         initialVoters,
         BootstrapGate.OPEN,
-        use,
+        KeyspaceUse.unlimited(),
         groupCommit(),
         direct,
         Optional.empty(),
@@ -304,7 +314,7 @@ public final class ShardSpawner {
   private ActorRef<ShardReplica.Command> replica(
       Keyspace keyspace,
       int shard,
-      Optional<ShardBootstrap.InitialVoters> initialVoters,
+      List<CreatedKeyspace.InitialVoter> initialVoters,
       BootstrapGate gate,
       KeyspaceUse use,
       GroupCommit groups,
@@ -319,50 +329,45 @@ public final class ShardSpawner {
                     new CoordinatorActor.Arrived(
                         burst, shardTime, parts.clock().nanos(), replyTo)));
     Optional<ReplicaStores> engine = parts.engines().storesOf(keyspace.name(), shard);
+    List<Peer> voters =
+        initialVoters.stream().map(voter -> new Peer(voter.id(), voter.address())).toList();
+    ReplicaEnvironment environment =
+        new ReplicaEnvironment(
+            parts.self(),
+            parts.clock(),
+            parts.random(),
+            sender,
+            parts.settings().raft(),
+            parts.live(),
+            keyspace,
+            voters.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new ShardBootstrap.InitialVoters(voters)),
+            gate,
+            parts.orderlyStart(),
+            parts.rules(),
+            parts.replicaListener(),
+            parts.memory(),
+            use,
+            caches,
+            pace,
+            turns,
+            groups,
+            // The catalog has an ID for each life, and its revisions number the operations.
+            keyspace.name().equals(Keyspace.SYSTEM) ? Optional.empty() : Optional.of(revisions),
+            log(parts.settings(), keyspace),
+            engine,
+            execs,
+            indexes.unready);
     return context.spawn(
         ShardReplica.create(
-            environment(keyspace, initialVoters, gate, use, groups, engine, execs),
+            environment,
             shard,
             stores(keyspace, use, engine, coordinator, session),
             direct,
             leaders),
         ReplicaRefs.replicaName(shard),
         DispatcherSelector.sameAsParent());
-  }
-
-  private ReplicaEnvironment environment(
-      Keyspace keyspace,
-      Optional<ShardBootstrap.InitialVoters> initialVoters,
-      BootstrapGate gate,
-      KeyspaceUse use,
-      GroupCommit groups,
-      Optional<ReplicaStores> engine,
-      ExecListener execs) {
-    return new ReplicaEnvironment(
-        parts.self(),
-        parts.clock(),
-        parts.random(),
-        sender,
-        parts.settings().raft(),
-        parts.live(),
-        keyspace,
-        initialVoters,
-        gate,
-        parts.orderlyStart(),
-        parts.rules(),
-        parts.replicaListener(),
-        parts.memory(),
-        use,
-        caches,
-        pace,
-        turns,
-        groups,
-        // The catalog has an ID for each life, and its revisions number the operations.
-        keyspace.name().equals(Keyspace.SYSTEM) ? Optional.empty() : Optional.of(revisions),
-        log(parts.settings(), keyspace),
-        engine,
-        execs,
-        indexes.unready);
   }
 
   private static Optional<DurableLog.Plugins> log(Settings settings, Keyspace keyspace) {

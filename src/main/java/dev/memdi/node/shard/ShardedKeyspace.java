@@ -13,7 +13,6 @@ import dev.memdi.catalog.entry.KeyspaceShards;
 import dev.memdi.node.parts.EventContext;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.raft.DirectReads;
-import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.ShardRouter;
 import dev.memdi.routing.ShardSession;
@@ -340,12 +339,10 @@ public final class ShardedKeyspace {
         keyspace.end() - 1);
   }
 
-  private Optional<ShardBootstrap.InitialVoters> initialVoters(int shard) {
-    return (initial.holds(shard)
-            ? created.map(CreatedKeyspace::initialVoters)
-            : Optional.of(record.initialVotersOf(shard)))
-        .filter(voters -> !voters.isEmpty())
-        .map(ShardSpawner::initialVoters);
+  private List<CreatedKeyspace.InitialVoter> initialVoters(int shard) {
+    return initial.holds(shard)
+        ? created.map(CreatedKeyspace::initialVoters).orElse(List.of())
+        : record.initialVotersOf(shard);
   }
 
   /** The keyspace was dropped: deletes all its generations. */

@@ -29,12 +29,6 @@ public final class NodeAccess {
 
   private NodeAccess() {}
 
-  /** Throws an {@link dev.memdi.config.InvalidConfigException} if the file of users is wrong. */
-  public static Access open(
-      ActorSystem<?> system, Settings settings, Clock clock, MeterRegistry meters) {
-    return open(system, settings, clock, meters, AccessControl.Cluster.none());
-  }
-
   /** Opens the access control of a node, which also has the users of its cluster. */
   public static Access open(
       ActorSystem<?> system, LiveSettings live, Clock clock, MeterRegistry meters) {
@@ -47,7 +41,8 @@ public final class NodeAccess {
     return open(system, live.get(), clock, meters, cluster);
   }
 
-  private static Access open(
+  /** Throws an {@link dev.memdi.config.InvalidConfigException} if the file of users is wrong. */
+  public static Access open(
       ActorSystem<?> system,
       Settings settings,
       Clock clock,

@@ -100,6 +100,12 @@ public final class DataClaim {
     }
   }
 
+  /** The keyspaces in the data directory, as {@link #peek} reads them. */
+  static StoredKeyspaces peekKeyspaces(Settings settings) {
+    return peek(settings, data -> StoredKeyspaces.read(data, settings.node().name()))
+        .orElse(StoredKeyspaces.NONE);
+  }
+
   /** The directory may have the only replica of something, which no other node would get. */
   private static void refuseStrandedData(Settings settings) {
     if (!settings.node().holdsData() && isClaimed(settings)) {

@@ -2,7 +2,6 @@ package dev.memdi.node.storage;
 
 import dev.memdi.api.EngineNames;
 import dev.memdi.catalog.entry.CreatedKeyspace;
-import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.DurableFile;
 import dev.memdi.config.InvalidConfigException;
@@ -102,8 +101,8 @@ public final class EngineNotes {
     Map<String, String> noted = read(settings);
     Map<String, String> engines = new TreeMap<>();
     if (settings.cluster().keyspaces().areOnDisk()) {
-      DataClaim.peek(settings, data -> StoredKeyspaces.read(data, settings.node().name()).found())
-          .orElse(CreatedKeyspaces.NONE)
+      DataClaim.peekKeyspaces(settings)
+          .found()
           .inOrder()
           .forEach(created -> engines.put(id(created), created.engine()));
       noted.keySet().stream()

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -51,12 +52,10 @@ record PluginPlaces(Path data, Optional<Path> journal, Optional<Path> snapshots)
       return problem;
     }
     String now =
-        String.join(
-            "\n",
-            Stream.concat(journal.stream(), snapshots.stream())
-                .filter(place -> !place.equals(data))
-                .map(Path::toString)
-                .toList());
+        Stream.concat(journal.stream(), snapshots.stream())
+            .filter(place -> !place.equals(data))
+            .map(Path::toString)
+            .collect(Collectors.joining("\n"));
     if (!now.equals(noted)) {
       note.write(now);
     }
@@ -70,12 +69,8 @@ record PluginPlaces(Path data, Optional<Path> journal, Optional<Path> snapshots)
     if (events.isPresent()) {
       return Optional.of(text("journal", events.get(), "memdi.node.journal", "memdi-journal"));
     }
-    Optional<Path> saved = leftBehind(earlier, snapshots, JournalDirectory::isOfSnapshots);
-    if (saved.isPresent()) {
-      return Optional.of(
-          text("snapshot", saved.get(), "memdi.node.snapshot-store", "memdi-snapshot-store"));
-    }
-    return Optional.empty();
+    return leftBehind(earlier, snapshots, JournalDirectory::isOfSnapshots)
+        .map(saved -> text("snapshot", saved, "memdi.node.snapshot-store", "memdi-snapshot-store"));
   }
 
   boolean hasJournalFiles() throws IOException {

@@ -218,9 +218,7 @@ public final class StorageCheck {
       return false;
     }
     List<String> logs = new ArrayList<>();
-    CreatedKeyspaces noted =
-        DataClaim.peek(settings, data -> StoredKeyspaces.read(data, node).found())
-            .orElse(CreatedKeyspaces.NONE);
+    CreatedKeyspaces noted = DataClaim.peekKeyspaces(settings).found();
     // an empty directory has no note, but a new cluster's default keyspace gets this shard
     logs.add(
         ReplicaEnvironment.logName(

@@ -28,11 +28,7 @@ public final class UnusedInitialShards {
     if (configured.stream().noneMatch(keyspace -> keyspace.shards() == 1)) {
       return whole;
     }
-    Map<String, Integer> noted =
-        DataClaim.peek(
-                settings,
-                data -> reserved(StoredKeyspaces.read(data, settings.node().name()), configured))
-            .orElse(Map.of());
+    Map<String, Integer> noted = reserved(DataClaim.peekKeyspaces(settings), configured);
     if (noted.isEmpty()) {
       return whole;
     }
