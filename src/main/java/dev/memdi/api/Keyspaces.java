@@ -1,6 +1,5 @@
 package dev.memdi.api;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -143,8 +142,6 @@ public record Keyspaces(List<Keyspace> inOrder) {
   }
 
   public KeyspaceLayout layout() {
-    List<KeyspaceLayout.Part> parts = new ArrayList<>();
-    inOrder.forEach(keyspace -> parts.add(keyspace.part()));
-    return new KeyspaceLayout(parts);
+    return new KeyspaceLayout(inOrder.stream().map(Keyspace::part).toList());
   }
 }

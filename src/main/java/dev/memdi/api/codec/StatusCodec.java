@@ -5,6 +5,8 @@ import dev.memdi.api.NodeLoad;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.ReplicaCopy;
 import dev.memdi.api.Status;
+import dev.memdi.api.Status.Recall;
+import dev.memdi.api.Status.Role;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -14,11 +16,19 @@ public final class StatusCodec {
   /** The lowest bit of the recall tag, in the byte that it shares with the role. */
   private static final int RECALL = 4;
 
+  // The tags follow from the positions, so append only.
+  private static final int FIRST_ROLE = 1;
+  private static final List<Role> ROLES =
+      List.of(Role.UNBORN, Role.LEARNER, Role.FOLLOWER, Role.CANDIDATE, Role.LEADER);
+  private static final List<Recall> RECALLS =
+      List.of(Recall.COMPLETE, Recall.PARTIAL, Recall.MAJORITY_LOST, Recall.DAMAGED);
+
   private StatusCodec() {}
 
   public static void writeReplica(Status.Replica replica, ByteWriter out) {
     out.putVarint(replica.shard());
-    out.putByte(tagOf(replica.role()) | tagOf(replica.recall()) << RECALL);
+    int role = FIRST_ROLE + ROLES.indexOf(replica.role());
+    out.putByte(role | RECALLS.indexOf(replica.recall()) << RECALL);
     out.putVarint(replica.term());
     putNodeId(replica.votedFor(), out);
     putNodeId(replica.leader(), out);
@@ -34,8 +44,8 @@ public final class StatusCodec {
     int tags = in.takeByte();
     return new Status.Replica(
         shard,
-        role(tags & ((1 << RECALL) - 1)),
-        recall(tags >> RECALL),
+        ofTag(tags & ((1 << RECALL) - 1), ROLES, FIRST_ROLE, "role"),
+        ofTag(tags >> RECALL, RECALLS, 0, "recall"),
         in.takeVarint(),
         takeNodeId(in),
         takeNodeId(in),
@@ -194,53 +204,18 @@ public final class StatusCodec {
   }
 
   private static Status.Peer takePeer(ByteReader in) {
-    NodeId node = readNodeId(in);
-    boolean voter = in.takeBoolean();
-    Optional<Long> lag = in.takeOptional(in::takeVarint);
-    return new Status.Peer(node, voter, lag);
+    return new Status.Peer(readNodeId(in), in.takeBoolean(), in.takeOptional(in::takeVarint));
   }
 
   private static int takeShard(ByteReader in) {
     return (int) in.takeUpTo(Integer.MAX_VALUE, "a shard");
   }
 
-  private static int tagOf(Status.Role role) {
-    return switch (role) {
-      case UNBORN -> 1;
-      case LEARNER -> 2;
-      case FOLLOWER -> 3;
-      case CANDIDATE -> 4;
-      case LEADER -> 5;
-    };
-  }
-
-  private static int tagOf(Status.Recall recall) {
-    return switch (recall) {
-      case COMPLETE -> 0;
-      case PARTIAL -> 1;
-      case MAJORITY_LOST -> 2;
-      case DAMAGED -> 3;
-    };
-  }
-
-  private static Status.Recall recall(int tag) {
-    return switch (tag) {
-      case 0 -> Status.Recall.COMPLETE;
-      case 1 -> Status.Recall.PARTIAL;
-      case 2 -> Status.Recall.MAJORITY_LOST;
-      case 3 -> Status.Recall.DAMAGED;
-      default -> throw new MalformedBytesException("unknown recall tag " + tag);
-    };
-  }
-
-  private static Status.Role role(int tag) {
-    return switch (tag) {
-      case 1 -> Status.Role.UNBORN;
-      case 2 -> Status.Role.LEARNER;
-      case 3 -> Status.Role.FOLLOWER;
-      case 4 -> Status.Role.CANDIDATE;
-      case 5 -> Status.Role.LEADER;
-      default -> throw new MalformedBytesException("unknown role tag " + tag);
-    };
+  /** The constant with that tag, if the first one has the tag {@code first}. */
+  private static <T> T ofTag(int tag, List<T> all, int first, String what) {
+    if (tag < first || tag >= first + all.size()) {
+      throw new MalformedBytesException("unknown %s tag %s".formatted(what, tag));
+    }
+    return all.get(tag - first);
   }
 }

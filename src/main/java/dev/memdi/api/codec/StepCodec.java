@@ -7,9 +7,11 @@ import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
+import dev.memdi.api.Step.When;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,10 @@ final class StepCodec {
   private static final int AS_OF = 12;
   private static final int CALL = 13;
   private static final int SCRIPT = 14;
+
+  /** The position is the tag, so append only. */
+  private static final List<When> WHENS =
+      List.of(When.ALWAYS, When.NONE, When.SOME, When.LATER, When.EARLIER, When.SOME_EARLIER);
 
   private StepCodec() {}
 
@@ -106,7 +112,7 @@ final class StepCodec {
   private static void putRetime(Step.Retime retime, ByteWriter out) {
     out.putByte(RETIME);
     OperationCodec.putKey(retime.key(), out);
-    out.putByte(tagOf(retime.when()));
+    out.putByte(WHENS.indexOf(retime.when()));
     out.putOptional(retime.ttl(), duration -> out.putSigned(duration.toMillis()));
   }
 
@@ -156,10 +162,13 @@ final class StepCodec {
 
   private static Step takeRetime(ByteReader in) {
     Key key = OperationCodec.takeKey(in);
-    Step.When when = whenOf(in.takeByte());
+    int when = in.takeByte();
+    if (when >= WHENS.size()) {
+      throw new MalformedBytesException("unknown tag of a TTL condition: " + when);
+    }
     Optional<Duration> ttl =
         in.takeBoolean() ? Optional.of(Duration.ofMillis(in.takeSigned())) : Optional.empty();
-    return new Step.Retime(key, ttl, when);
+    return new Step.Retime(key, ttl, WHENS.get(when));
   }
 
   private static Step takeSplice(ByteReader in) {
@@ -188,28 +197,5 @@ final class StepCodec {
       throw new MalformedBytesException("a decimal has too many digits");
     }
     return decimal;
-  }
-
-  private static int tagOf(Step.When when) {
-    return switch (when) {
-      case ALWAYS -> 0;
-      case NONE -> 1;
-      case SOME -> 2;
-      case LATER -> 3;
-      case EARLIER -> 4;
-      case SOME_EARLIER -> 5;
-    };
-  }
-
-  private static Step.When whenOf(int tag) {
-    return switch (tag) {
-      case 0 -> Step.When.ALWAYS;
-      case 1 -> Step.When.NONE;
-      case 2 -> Step.When.SOME;
-      case 3 -> Step.When.LATER;
-      case 4 -> Step.When.EARLIER;
-      case 5 -> Step.When.SOME_EARLIER;
-      default -> throw new MalformedBytesException("unknown tag of a TTL condition: " + tag);
-    };
   }
 }
