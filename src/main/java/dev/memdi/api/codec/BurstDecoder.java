@@ -192,7 +192,7 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
   private LoggedCommand readEvict() {
     Map<Key, Long> revisions = new LinkedHashMap<>();
     for (int count = in.takeCount("keys"); count > 0; count--) {
-      revisions.put(OperationCodec.takeKey(in), in.takeUpTo(Long.MAX_VALUE, "a revision"));
+      revisions.put(in.takeKey(), in.takeUpTo(Long.MAX_VALUE, "a revision"));
     }
     return new LoggedCommand.Evict(revisions);
   }

@@ -239,7 +239,7 @@ public final class BurstEncoder {
     out.putByte(EVICT);
     out.putVarint(revisions.size());
     revisions.forEach((key, revision) -> {
-      OperationCodec.putKey(key, out);
+      out.putKey(key);
       out.putVarint(revision);
     });
     return new Burst(1, out.toBytes());

@@ -2,6 +2,8 @@ package dev.memdi.api.codec;
 
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.api.Revision;
 import dev.memdi.api.SetRun;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -213,6 +215,14 @@ public final class ByteReader {
     }
     at += 1 + length;
     return likely;
+  }
+
+  Key takeKey() {
+    return new Key(takeBytes());
+  }
+
+  Revision takeRevision() {
+    return new Revision(takeUpTo(Long.MAX_VALUE, "a revision"));
   }
 
   /** Reads a byte string without a copy: the returned reader has its bytes left. */

@@ -1,6 +1,7 @@
 package dev.memdi.api.codec;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -169,6 +170,10 @@ public final class ByteWriter {
     } else {
       putRaw(bytes.array(), 0, bytes.length());
     }
+  }
+
+  void putKey(Key key) {
+    putBytes(key.bytes());
   }
 
   /** Writes bytes without their length. */

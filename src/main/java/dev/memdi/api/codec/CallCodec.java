@@ -97,7 +97,7 @@ final class CallCodec {
 
   static Step.Script readScript(ByteReader in) {
     List<Bytes> words = takeArguments(in);
-    List<Key> keys = in.takeList("keys", DecodeBudget.STRING, () -> new Key(in.takeBytes()));
+    List<Key> keys = in.takeList("keys", DecodeBudget.STRING, in::takeKey);
     int database = (int) in.takeUpTo(NO_TOUCH + Database.COUNT - 1, "a database");
     return new Step.Script(
         words,
@@ -215,7 +215,7 @@ final class CallCodec {
               readReply(in, depth - 1),
               in.takeUpTo(Long.MAX_VALUE, "a timeout"),
               takeArguments(in),
-              OperationCodec.takeRevision(in),
+              in.takeRevision(),
               tag == BLOCKED ? 0 : in.takeUpTo(Integer.MAX_VALUE, "a pause"));
       default -> throw new MalformedBytesException("unknown reply tag " + tag);
     };

@@ -27,7 +27,7 @@ public final class ChangesCodec {
     out.putVarint(changes.events().size());
     long previous = changes.from();
     for (Changes.Event event : changes.events()) {
-      OperationCodec.putKey(event.key(), out);
+      out.putKey(event.key());
       out.putSigned(event.revision().index() - previous);
       out.putOptional(event.value(), out::putBytes);
       if (causes) {
@@ -46,7 +46,7 @@ public final class ChangesCodec {
     List<Changes.Event> events = new ArrayList<>(count);
     long revision = from;
     for (int i = 0; i < count; i++) {
-      Key key = OperationCodec.takeKey(in);
+      Key key = in.takeKey();
       revision += in.takeSigned();
       if (revision < 0) {
         throw new MalformedBytesException("an event's revision is negative: " + revision);

@@ -55,7 +55,7 @@ final class ConditionCodec {
       case ALWAYS -> Condition.ALWAYS;
       case ABSENT -> Condition.ABSENT;
       case PRESENT -> Condition.PRESENT;
-      case AT_REVISION -> new Condition.AtRevision(OperationCodec.takeRevision(in));
+      case AT_REVISION -> new Condition.AtRevision(in.takeRevision());
       case HOLDS -> new Condition.Holds(in.takeBytes());
       case SEEN -> new Condition.Seen(new Context(in.takeBytes()));
       default -> throw new MalformedBytesException("unknown condition tag " + tag);

@@ -176,7 +176,7 @@ public final class CopyStream {
       int valueLength = (int) in.takeUpTo(Integer.MAX_VALUE, "a length");
       places.add(keyAt, keyLength, page.length() - in.remaining(), valueLength);
       in.skip(valueLength);
-      var ignored = OperationCodec.takeRevision(in);
+      var ignored = in.takeRevision();
       if (in.takeBoolean()) {
         return false;
       }

@@ -50,7 +50,7 @@ final class ElementCodec {
       case ElementQuery.Memory() -> out.putByte(MEMORY);
       case ElementQuery.Named(List<Bytes> names) -> {
         out.putByte(NAMED);
-        putNames(names, out);
+        out.putList(names, out::putBytes);
       }
       case ElementQuery.All(boolean values) -> {
         out.putByte(ALL);
@@ -97,7 +97,7 @@ final class ElementCodec {
       }
       case ElementEdit.Remove(List<Bytes> names) -> {
         out.putByte(REMOVE);
-        putNames(names, out);
+        out.putList(names, out::putBytes);
       }
       case ElementEdit.Take(ElementQuery.Sample sample) -> {
         out.putByte(TAKE);
@@ -192,10 +192,6 @@ final class ElementCodec {
       elements.add(new Element(in.takeBytes(), in.takeBytes()));
     }
     return elements;
-  }
-
-  private static void putNames(List<Bytes> names, ByteWriter out) {
-    out.putList(names, out::putBytes);
   }
 
   private static List<Bytes> takeNames(ByteReader in) {

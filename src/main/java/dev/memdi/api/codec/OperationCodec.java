@@ -13,7 +13,6 @@ import dev.memdi.api.Operation.Delete;
 import dev.memdi.api.Operation.Increment;
 import dev.memdi.api.Operation.SetMany;
 import dev.memdi.api.Operation.Steps;
-import dev.memdi.api.Revision;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import java.util.ArrayList;
@@ -123,7 +122,7 @@ public final class OperationCodec {
   private static void putChecks(List<Check> checks, ByteWriter out) {
     out.putVarint(checks.size());
     for (Check check : checks) {
-      putKey(check.key(), out);
+      out.putKey(check.key());
       ConditionCodec.write(check.condition(), out);
     }
   }
@@ -136,17 +135,17 @@ public final class OperationCodec {
       }
       case Delete(Key key, Condition condition) -> {
         out.putByte(DELETE);
-        putKey(key, out);
+        out.putKey(key);
         ConditionCodec.write(condition, out);
       }
       case Increment(Key key, long delta) -> {
         out.putByte(INCREMENT);
-        putKey(key, out);
+        out.putKey(key);
         out.putSigned(delta);
       }
       case Append(Key key, Bytes suffix) -> {
         out.putByte(APPEND);
-        putKey(key, out);
+        out.putKey(key);
         out.putBytes(suffix);
       }
     }
@@ -182,7 +181,7 @@ public final class OperationCodec {
     int count = in.takeCount("checks");
     List<Check> checks = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      checks.add(new Check(takeKey(in), ConditionCodec.read(in)));
+      checks.add(new Check(in.takeKey(), ConditionCodec.read(in)));
     }
     return checks;
   }
@@ -190,22 +189,10 @@ public final class OperationCodec {
   static Change takeChange(int tag, ByteReader in) {
     return switch (tag) {
       case SET -> SetCodec.read(in);
-      case DELETE -> new Delete(takeKey(in), ConditionCodec.read(in));
-      case INCREMENT -> new Increment(takeKey(in), in.takeSigned());
-      case APPEND -> new Append(takeKey(in), in.takeBytes());
+      case DELETE -> new Delete(in.takeKey(), ConditionCodec.read(in));
+      case INCREMENT -> new Increment(in.takeKey(), in.takeSigned());
+      case APPEND -> new Append(in.takeKey(), in.takeBytes());
       default -> throw new MalformedBytesException("unknown write tag " + tag);
     };
-  }
-
-  static void putKey(Key key, ByteWriter out) {
-    out.putBytes(key.bytes());
-  }
-
-  static Key takeKey(ByteReader in) {
-    return new Key(in.takeBytes());
-  }
-
-  static Revision takeRevision(ByteReader in) {
-    return new Revision(in.takeUpTo(Long.MAX_VALUE, "a revision"));
   }
 }

@@ -1,9 +1,7 @@
 package dev.memdi.api.codec;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.CollectionType;
 import dev.memdi.api.CommandCall;
-import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Operation.Contains;
@@ -45,15 +43,15 @@ final class ReadCodec {
     switch (read) {
       case Get(Key key) -> {
         out.putByte(GET);
-        OperationCodec.putKey(key, out);
+        out.putKey(key);
       }
       case GetVersions(Key key) -> {
         out.putByte(GET_VERSIONS);
-        OperationCodec.putKey(key, out);
+        out.putKey(key);
       }
       case Contains(Key key) -> {
         out.putByte(CONTAINS);
-        OperationCodec.putKey(key, out);
+        out.putKey(key);
       }
       case GetMany(List<Key> keys) -> {
         out.putByte(GET_MANY);
@@ -98,34 +96,34 @@ final class ReadCodec {
   private static void putKeys(List<Key> keys, ByteWriter out) {
     out.putVarint(keys.size());
     for (Key key : keys) {
-      OperationCodec.putKey(key, out);
+      out.putKey(key);
     }
   }
 
   private static void putRange(Bytes prefix, Optional<Key> after, int limit, ByteWriter out) {
     out.putBytes(prefix);
-    out.putOptional(after, key -> OperationCodec.putKey(key, out));
+    out.putOptional(after, out::putKey);
     out.putVarint(limit);
   }
 
   static void putElements(Elements read, ByteWriter out) {
-    OperationCodec.putKey(read.key(), out);
+    out.putKey(read.key());
     ElementCodec.putType(read.type(), out);
     ElementCodec.writeQuery(read.query(), out);
   }
 
   static Operation.Read read(int tag, ByteReader in) {
     return switch (tag) {
-      case GET -> new Get(OperationCodec.takeKey(in));
-      case GET_VERSIONS -> new GetVersions(OperationCodec.takeKey(in));
-      case CONTAINS -> new Contains(OperationCodec.takeKey(in));
+      case GET -> new Get(in.takeKey());
+      case GET_VERSIONS -> new GetVersions(in.takeKey());
+      case CONTAINS -> new Contains(in.takeKey());
       case GET_MANY -> new GetMany(takeKeys(in));
       case UNCHANGED_SINCE -> {
         List<Key> keys = takeKeys(in);
         if (keys.isEmpty()) {
           throw new MalformedBytesException("a question about changes must name a key");
         }
-        yield new UnchangedSince(keys, OperationCodec.takeRevision(in));
+        yield new UnchangedSince(keys, in.takeRevision());
       }
       case SCAN -> takeScan(in);
       case NAMES -> {
@@ -153,15 +151,14 @@ final class ReadCodec {
     int count = in.takeCount("keys", DecodeBudget.STRING);
     List<Key> keys = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      keys.add(OperationCodec.takeKey(in));
+      keys.add(in.takeKey());
     }
     return keys;
   }
 
   private static Scan takeScan(ByteReader in) {
     Bytes prefix = in.takeBytes();
-    Optional<Key> after =
-        in.takeBoolean() ? Optional.of(OperationCodec.takeKey(in)) : Optional.empty();
+    Optional<Key> after = in.takeBoolean() ? Optional.of(in.takeKey()) : Optional.empty();
     int limit = (int) in.takeUpTo(Integer.MAX_VALUE, "a scan's limit");
     if (limit < 1) {
       throw new MalformedBytesException("a scan's limit must be at least 1");
@@ -170,9 +167,6 @@ final class ReadCodec {
   }
 
   static Elements takeElements(ByteReader in) {
-    Key key = OperationCodec.takeKey(in);
-    CollectionType type = ElementCodec.takeType(in);
-    ElementQuery query = ElementCodec.readQuery(in);
-    return new Elements(key, type, query);
+    return new Elements(in.takeKey(), ElementCodec.takeType(in), ElementCodec.readQuery(in));
   }
 }

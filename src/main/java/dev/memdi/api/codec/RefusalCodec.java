@@ -25,16 +25,16 @@ final class RefusalCodec {
     switch (refusal) {
       case Refusal.ConditionFailed(Key key, Revision revision) -> {
         out.putByte(CONDITION_FAILED);
-        OperationCodec.putKey(key, out);
+        out.putKey(key);
         out.putVarint(revision.index());
       }
       case Refusal.NotAnInteger(Key key) -> {
         out.putByte(NOT_AN_INTEGER);
-        OperationCodec.putKey(key, out);
+        out.putKey(key);
       }
       case Refusal.Overflow(Key key) -> {
         out.putByte(OVERFLOW);
-        OperationCodec.putKey(key, out);
+        out.putKey(key);
       }
       case Refusal.TooLarge large -> {
         out.putByte(TOO_LARGE);
@@ -66,10 +66,9 @@ final class RefusalCodec {
   static Refusal read(ByteReader in) {
     int tag = in.takeByte();
     return switch (tag) {
-      case CONDITION_FAILED ->
-          new Refusal.ConditionFailed(OperationCodec.takeKey(in), OperationCodec.takeRevision(in));
-      case NOT_AN_INTEGER -> new Refusal.NotAnInteger(OperationCodec.takeKey(in));
-      case OVERFLOW -> new Refusal.Overflow(OperationCodec.takeKey(in));
+      case CONDITION_FAILED -> new Refusal.ConditionFailed(in.takeKey(), in.takeRevision());
+      case NOT_AN_INTEGER -> new Refusal.NotAnInteger(in.takeKey());
+      case OVERFLOW -> new Refusal.Overflow(in.takeKey());
       case TOO_LARGE -> new Refusal.TooLarge(in.takeText(), in.takeSigned(), in.takeSigned());
       case CROSS_SHARD -> new Refusal.CrossShard();
       case ACK_UNAVAILABLE -> new Refusal.AckUnavailable(OutcomeCodec.takeAck(in), in.takeText());

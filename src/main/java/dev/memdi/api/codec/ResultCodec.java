@@ -3,7 +3,6 @@ package dev.memdi.api.codec;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Context;
 import dev.memdi.api.Element;
-import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
@@ -126,11 +125,11 @@ public final class ResultCodec {
     }
     int tag = in.takeByte();
     return switch (tag) {
-      case FOUND -> new Result.Found(in.takeBytes(), OperationCodec.takeRevision(in), takeTtl(in));
+      case FOUND -> new Result.Found(in.takeBytes(), in.takeRevision(), takeTtl(in));
       case MISSING -> new Result.Missing();
-      case WRITTEN -> new Result.Written(OperationCodec.takeRevision(in), in.takeBoolean());
-      case DELETED -> new Result.Deleted(OperationCodec.takeRevision(in), in.takeBoolean());
-      case UPDATED -> new Result.Updated(in.takeBytes(), OperationCodec.takeRevision(in));
+      case WRITTEN -> new Result.Written(in.takeRevision(), in.takeBoolean());
+      case DELETED -> new Result.Deleted(in.takeRevision(), in.takeBoolean());
+      case UPDATED -> new Result.Updated(in.takeBytes(), in.takeRevision());
       case MANY -> {
         int count = in.takeCount("results");
         List<Result> results = new ArrayList<>(count);
@@ -166,15 +165,14 @@ public final class ResultCodec {
   }
 
   private static void putEntry(Result.Entry entry, ByteWriter out) {
-    OperationCodec.putKey(entry.key(), out);
+    out.putKey(entry.key());
     out.putBytes(entry.value());
     out.putVarint(entry.revision().index());
     putTtl(entry.ttl(), out);
   }
 
   private static Result.Entry takeEntry(ByteReader in) {
-    Key key = OperationCodec.takeKey(in);
-    return new Result.Entry(key, in.takeBytes(), OperationCodec.takeRevision(in), takeTtl(in));
+    return new Result.Entry(in.takeKey(), in.takeBytes(), in.takeRevision(), takeTtl(in));
   }
 
   private static void putTtl(Optional<Duration> ttl, ByteWriter out) {

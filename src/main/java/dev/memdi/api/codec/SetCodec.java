@@ -27,7 +27,7 @@ final class SetCodec {
           case Expiry.After ignored -> AFTER;
         };
     out.putByte(expiry | ConditionCodec.tagOf(set.condition()) << 4);
-    OperationCodec.putKey(set.key(), out);
+    out.putKey(set.key());
     out.putBytes(set.value());
     if (set.expiry() instanceof Expiry.After(Duration ttl)) {
       out.putVarint(ttl.toMillis());
@@ -37,7 +37,7 @@ final class SetCodec {
 
   static Operation.Set read(ByteReader in) {
     int mode = in.takeByte();
-    Key key = OperationCodec.takeKey(in);
+    Key key = in.takeKey();
     Bytes value = in.takeBytes();
     Expiry expiry =
         switch (mode & 0xF) {

@@ -63,7 +63,7 @@ public final class StatusCodec {
     out.putVarint(losses.losses().size());
     for (Status.Loss loss : losses.losses()) {
       out.putVarint(loss.shard());
-      OperationCodec.putKey(loss.key(), out);
+      out.putKey(loss.key());
       out.putVarint(loss.revision().index());
       out.putLong(loss.incarnation());
       out.putSigned(loss.sequence());
@@ -83,8 +83,8 @@ public final class StatusCodec {
             () ->
                 new Status.Loss(
                     takeShard(in),
-                    OperationCodec.takeKey(in),
-                    OperationCodec.takeRevision(in),
+                    in.takeKey(),
+                    in.takeRevision(),
                     in.takeLong(),
                     in.takeSigned(),
                     in.takeSigned(),

@@ -45,11 +45,11 @@ final class StepCodec {
     switch (step) {
       case Step.Look(Key key) -> {
         out.putByte(LOOK);
-        OperationCodec.putKey(key, out);
+        out.putKey(key);
       }
       case Step.Peek(Key key) -> {
         out.putByte(PEEK);
-        OperationCodec.putKey(key, out);
+        out.putKey(key);
       }
       case Step.Make(Operation.Change change) -> {
         out.putByte(MAKE);
@@ -62,19 +62,19 @@ final class StepCodec {
       case Step.Retime retime -> putRetime(retime, out);
       case Step.Splice(Key key, long offset, Bytes bytes) -> {
         out.putByte(SPLICE);
-        OperationCodec.putKey(key, out);
+        out.putKey(key);
         out.putSigned(offset);
         out.putBytes(bytes);
       }
       case Step.AddDecimal(Key key, BigDecimal delta) -> {
         out.putByte(ADD_DECIMAL);
-        OperationCodec.putKey(key, out);
+        out.putKey(key);
         putDecimal(delta, out);
       }
       case Step.Copy(Key from, Key to, boolean move, boolean replace) -> {
         out.putByte(COPY);
-        OperationCodec.putKey(from, out);
-        OperationCodec.putKey(to, out);
+        out.putKey(from);
+        out.putKey(to);
         out.putBoolean(move);
         out.putBoolean(replace);
       }
@@ -84,7 +84,7 @@ final class StepCodec {
       }
       case Step.Alter(Key key, CollectionType type, ElementEdit edit) -> {
         out.putByte(ALTER);
-        OperationCodec.putKey(key, out);
+        out.putKey(key);
         ElementCodec.putType(type, out);
         ElementCodec.writeEdit(edit, out);
       }
@@ -111,7 +111,7 @@ final class StepCodec {
 
   private static void putRetime(Step.Retime retime, ByteWriter out) {
     out.putByte(RETIME);
-    OperationCodec.putKey(retime.key(), out);
+    out.putKey(retime.key());
     out.putByte(WHENS.indexOf(retime.when()));
     out.putOptional(retime.ttl(), duration -> out.putSigned(duration.toMillis()));
   }
@@ -138,30 +138,24 @@ final class StepCodec {
 
   private static Step read(int tag, ByteReader in) {
     return switch (tag) {
-      case LOOK -> new Step.Look(OperationCodec.takeKey(in));
-      case PEEK -> new Step.Peek(OperationCodec.takeKey(in));
+      case LOOK -> new Step.Look(in.takeKey());
+      case PEEK -> new Step.Peek(in.takeKey());
       case MAKE -> new Step.Make(OperationCodec.takeChange(in.takeByte(), in));
       case TOGETHER -> new Step.Together(OperationCodec.takeBatch(in));
       case RETIME -> takeRetime(in);
       case SPLICE -> takeSplice(in);
-      case ADD_DECIMAL -> new Step.AddDecimal(OperationCodec.takeKey(in), takeDecimal(in));
-      case COPY ->
-          new Step.Copy(
-              OperationCodec.takeKey(in),
-              OperationCodec.takeKey(in),
-              in.takeBoolean(),
-              in.takeBoolean());
+      case ADD_DECIMAL -> new Step.AddDecimal(in.takeKey(), takeDecimal(in));
+      case COPY -> new Step.Copy(in.takeKey(), in.takeKey(), in.takeBoolean(), in.takeBoolean());
       case CALL -> new Step.Call(CallCodec.read(in), in.takeBoolean());
       case INSPECT -> new Step.Inspect(ReadCodec.takeElements(in));
       case ALTER ->
-          new Step.Alter(
-              OperationCodec.takeKey(in), ElementCodec.takeType(in), ElementCodec.readEdit(in));
+          new Step.Alter(in.takeKey(), ElementCodec.takeType(in), ElementCodec.readEdit(in));
       default -> throw new MalformedBytesException("unknown step tag " + tag);
     };
   }
 
   private static Step takeRetime(ByteReader in) {
-    Key key = OperationCodec.takeKey(in);
+    Key key = in.takeKey();
     int when = in.takeByte();
     if (when >= WHENS.size()) {
       throw new MalformedBytesException("unknown tag of a TTL condition: " + when);
@@ -172,7 +166,7 @@ final class StepCodec {
   }
 
   private static Step takeSplice(ByteReader in) {
-    Key key = OperationCodec.takeKey(in);
+    Key key = in.takeKey();
     long offset = in.takeSigned();
     if (offset < Step.Splice.END) {
       throw new MalformedBytesException("an offset is negative: " + offset);
