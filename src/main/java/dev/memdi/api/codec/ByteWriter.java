@@ -128,6 +128,12 @@ public final class ByteWriter {
     buffer[size++] = (byte) value;
   }
 
+  /** Writes the tag of a case, and returns this writer for its field. */
+  ByteWriter tag(int tag) {
+    putByte(tag);
+    return this;
+  }
+
   public void putBoolean(boolean value) {
     putByte(value ? 1 : 0);
   }

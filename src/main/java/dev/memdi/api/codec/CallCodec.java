@@ -125,43 +125,19 @@ final class CallCodec {
       throw new IllegalArgumentException("replies are nested more than " + DEEPEST + " deep");
     }
     switch (reply) {
-      case ReplyValue.Simple(String line) -> {
-        out.putByte(SIMPLE);
-        out.putText(line);
-      }
-      case ReplyValue.Int(long value) -> {
-        out.putByte(INT);
-        out.putSigned(value);
-      }
-      case ReplyValue.Real(Bytes text) -> {
-        out.putByte(REAL);
-        out.putBytes(text);
-      }
-      case ReplyValue.Bulk(Bytes bytes) -> {
-        out.putByte(BULK);
-        out.putBytes(bytes);
-      }
-      case ReplyValue.Failure(String line) -> {
-        out.putByte(FAILURE);
-        out.putText(line);
-      }
-      case ReplyValue.Bool(boolean value) -> {
-        out.putByte(BOOL);
-        out.putBoolean(value);
-      }
-      case ReplyValue.BigNumber(Bytes digits) -> {
-        out.putByte(BIG_NUMBER);
-        out.putBytes(digits);
-      }
+      case ReplyValue.Simple(String line) -> out.tag(SIMPLE).putText(line);
+      case ReplyValue.Int(long value) -> out.tag(INT).putSigned(value);
+      case ReplyValue.Real(Bytes text) -> out.tag(REAL).putBytes(text);
+      case ReplyValue.Bulk(Bytes bytes) -> out.tag(BULK).putBytes(bytes);
+      case ReplyValue.Failure(String line) -> out.tag(FAILURE).putText(line);
+      case ReplyValue.Bool(boolean value) -> out.tag(BOOL).putBoolean(value);
+      case ReplyValue.BigNumber(Bytes digits) -> out.tag(BIG_NUMBER).putBytes(digits);
       case ReplyValue.Verbatim(Bytes format, Bytes text) -> {
         out.putByte(VERBATIM);
         out.putBytes(format);
         out.putBytes(text);
       }
-      case ReplyValue.Null(boolean ofArray) -> {
-        out.putByte(NULL);
-        out.putBoolean(ofArray);
-      }
+      case ReplyValue.Null(boolean ofArray) -> out.tag(NULL).putBoolean(ofArray);
       case ReplyValue.Aggregate(ReplyValue.Shape shape, List<ReplyValue> items) -> {
         out.putByte(AGGREGATE);
         out.putVarint(shape.ordinal());

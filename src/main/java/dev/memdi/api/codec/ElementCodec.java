@@ -48,14 +48,8 @@ final class ElementCodec {
     switch (query) {
       case ElementQuery.Size() -> out.putByte(SIZE);
       case ElementQuery.Memory() -> out.putByte(MEMORY);
-      case ElementQuery.Named(List<Bytes> names) -> {
-        out.putByte(NAMED);
-        out.putList(names, out::putBytes);
-      }
-      case ElementQuery.All(boolean values) -> {
-        out.putByte(ALL);
-        out.putBoolean(values);
-      }
+      case ElementQuery.Named(List<Bytes> names) -> out.tag(NAMED).putList(names, out::putBytes);
+      case ElementQuery.All(boolean values) -> out.tag(ALL).putBoolean(values);
       case ElementQuery.Page(Optional<Bytes> after, int limit) -> {
         out.putByte(PAGE);
         out.putOptional(after, out::putBytes);
@@ -95,10 +89,7 @@ final class ElementCodec {
         out.putBoolean(replace);
         putElements(elements, out);
       }
-      case ElementEdit.Remove(List<Bytes> names) -> {
-        out.putByte(REMOVE);
-        out.putList(names, out::putBytes);
-      }
+      case ElementEdit.Remove(List<Bytes> names) -> out.tag(REMOVE).putList(names, out::putBytes);
       case ElementEdit.Take(ElementQuery.Sample sample) -> {
         out.putByte(TAKE);
         putSample(sample, out);
@@ -113,10 +104,8 @@ final class ElementCodec {
         out.putBytes(name);
         StepCodec.putDecimal(delta, out);
       }
-      case ElementEdit.Retime(Optional<Duration> ttl) -> {
-        out.putByte(RETIME);
-        out.putVarint(ttl.map(Duration::toMillis).orElse(0L));
-      }
+      case ElementEdit.Retime(Optional<Duration> ttl) ->
+          out.tag(RETIME).putVarint(ttl.map(Duration::toMillis).orElse(0L));
       case ElementEdit.Restore(int part, boolean first, List<Element> elements) -> {
         out.putByte(RESTORE);
         putPiece(part, first, elements, out);

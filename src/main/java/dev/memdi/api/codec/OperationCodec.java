@@ -67,10 +67,7 @@ public final class OperationCodec {
           SetCodec.write(set, out);
         }
       }
-      case SetRun run -> {
-        out.putByte(SET_RUN);
-        out.putBytes(run.bytes());
-      }
+      case SetRun run -> out.tag(SET_RUN).putBytes(run.bytes());
       case Batch batch -> {
         out.putByte(BATCH);
         putBatch(batch, out);
@@ -84,10 +81,7 @@ public final class OperationCodec {
         putSteps(steps, out);
         out.putBoolean(needsRevisions);
       }
-      case Operation.Coordination(Bytes message) -> {
-        out.putByte(COORDINATION);
-        out.putBytes(message);
-      }
+      case Operation.Coordination(Bytes message) -> out.tag(COORDINATION).putBytes(message);
     }
   }
 

@@ -45,10 +45,7 @@ public final class OutcomeCodec {
         out.putByte(REFUSED);
         RefusalCodec.write(refusal, out);
       }
-      case Outcome.Unknown(String why) -> {
-        out.putByte(UNKNOWN);
-        out.putText(why);
-      }
+      case Outcome.Unknown(String why) -> out.tag(UNKNOWN).putText(why);
     }
   }
 
@@ -124,10 +121,7 @@ public final class OutcomeCodec {
     switch (assurance) {
       case Assurance.Acknowledged(Ack reached) -> out.putByte(tagOf(reached));
       case Assurance.Linearizable() -> out.putByte(LINEARIZABLE);
-      case Assurance.Stale(Duration staleness) -> {
-        out.putByte(STALE);
-        out.putDuration(staleness);
-      }
+      case Assurance.Stale(Duration staleness) -> out.tag(STALE).putDuration(staleness);
       case Assurance.Replicas(int asked, int all) -> {
         out.putByte(REPLICAS);
         out.putVarint(asked);

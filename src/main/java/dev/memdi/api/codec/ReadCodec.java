@@ -41,18 +41,9 @@ final class ReadCodec {
 
   static void write(Operation.Read read, ByteWriter out) {
     switch (read) {
-      case Get(Key key) -> {
-        out.putByte(GET);
-        out.putKey(key);
-      }
-      case GetVersions(Key key) -> {
-        out.putByte(GET_VERSIONS);
-        out.putKey(key);
-      }
-      case Contains(Key key) -> {
-        out.putByte(CONTAINS);
-        out.putKey(key);
-      }
+      case Get(Key key) -> out.tag(GET).putKey(key);
+      case GetVersions(Key key) -> out.tag(GET_VERSIONS).putKey(key);
+      case Contains(Key key) -> out.tag(CONTAINS).putKey(key);
       case GetMany(List<Key> keys) -> {
         out.putByte(GET_MANY);
         putKeys(keys, out);
@@ -74,14 +65,8 @@ final class ReadCodec {
         out.putByte(CALL);
         CallCodec.write(call, out);
       }
-      case Operation.Fetch(Bytes query) -> {
-        out.putByte(FETCH);
-        out.putBytes(query);
-      }
-      case Count(Bytes prefix) -> {
-        out.putByte(COUNT);
-        out.putBytes(prefix);
-      }
+      case Operation.Fetch(Bytes query) -> out.tag(FETCH).putBytes(query);
+      case Count(Bytes prefix) -> out.tag(COUNT).putBytes(prefix);
       case Elements elements -> {
         out.putByte(ELEMENTS);
         putElements(elements, out);

@@ -28,14 +28,8 @@ final class RefusalCodec {
         out.putKey(key);
         out.putVarint(revision.index());
       }
-      case Refusal.NotAnInteger(Key key) -> {
-        out.putByte(NOT_AN_INTEGER);
-        out.putKey(key);
-      }
-      case Refusal.Overflow(Key key) -> {
-        out.putByte(OVERFLOW);
-        out.putKey(key);
-      }
+      case Refusal.NotAnInteger(Key key) -> out.tag(NOT_AN_INTEGER).putKey(key);
+      case Refusal.Overflow(Key key) -> out.tag(OVERFLOW).putKey(key);
       case Refusal.TooLarge large -> {
         out.putByte(TOO_LARGE);
         out.putText(large.what());
@@ -48,18 +42,9 @@ final class RefusalCodec {
         out.putByte(OutcomeCodec.tagOf(ack));
         out.putText(why);
       }
-      case Refusal.Busy busy -> {
-        out.putByte(BUSY);
-        out.putText(busy.what());
-      }
-      case Refusal.Unavailable unavailable -> {
-        out.putByte(UNAVAILABLE);
-        out.putText(unavailable.why());
-      }
-      case Refusal.Invalid invalid -> {
-        out.putByte(INVALID);
-        out.putText(invalid.message());
-      }
+      case Refusal.Busy busy -> out.tag(BUSY).putText(busy.what());
+      case Refusal.Unavailable unavailable -> out.tag(UNAVAILABLE).putText(unavailable.why());
+      case Refusal.Invalid invalid -> out.tag(INVALID).putText(invalid.message());
     }
   }
 

@@ -96,10 +96,7 @@ public final class ResultCodec {
         out.putBoolean(more);
         ElementCodec.putElements(elements, out);
       }
-      case Result.Counted(long keys) -> {
-        out.putByte(COUNTED);
-        out.putVarint(keys);
-      }
+      case Result.Counted(long keys) -> out.tag(COUNTED).putVarint(keys);
       case Result.Versions(List<Result.Found> versions, Context context) -> {
         out.putByte(VERSIONS);
         out.putVarint(versions.size());

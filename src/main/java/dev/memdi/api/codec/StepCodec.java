@@ -43,14 +43,8 @@ final class StepCodec {
 
   static void write(Step step, ByteWriter out) {
     switch (step) {
-      case Step.Look(Key key) -> {
-        out.putByte(LOOK);
-        out.putKey(key);
-      }
-      case Step.Peek(Key key) -> {
-        out.putByte(PEEK);
-        out.putKey(key);
-      }
+      case Step.Look(Key key) -> out.tag(LOOK).putKey(key);
+      case Step.Peek(Key key) -> out.tag(PEEK).putKey(key);
       case Step.Make(Operation.Change change) -> {
         out.putByte(MAKE);
         OperationCodec.writeChange(change, out);
