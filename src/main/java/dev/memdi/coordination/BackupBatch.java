@@ -147,13 +147,5 @@ final class BackupBatch implements Batch {
   }
 
   @Override
-  public void abandon() {}
-
-  @Override
-  public void finish(Runnable next) {
-    next.run();
-  }
-
-  @Override
   public void released() {}
 }

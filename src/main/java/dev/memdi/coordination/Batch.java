@@ -20,7 +20,7 @@ import java.util.List;
  * <p>Requests stay in the {@link ExecQueue} until they are answered. So a later batch retries the
  * requests of an aborted one.
  */
-sealed interface Batch permits ExecBatch, BlindBatch, BackupBatch, FreezeBatch, RetirementBatch {
+sealed interface Batch permits ExecBatch, BlindBatch, BackupBatch, EpochBatch {
   /** Receives the result of the prepare phase. A batch makes at most one call. */
   interface Listener {
     void prepared(Draft draft);
@@ -68,20 +68,14 @@ sealed interface Batch permits ExecBatch, BlindBatch, BackupBatch, FreezeBatch, 
   /** Called when all shards have applied their effects and dropped their locks. */
   void released();
 
-  /** Whether its effects raise the home's epoch, so that the coordinator must begin a new one. */
-  default boolean endsEpoch() {
-    return false;
-  }
-
   /** Ends a committed batch, and calls {@code next} as soon as another batch may start. */
-  void finish(Runnable next);
+  default void finish(Runnable next) {
+    next.run();
+  }
 
   /** Called when the home has rejected or fenced the commit. */
   void commitFailed(CommitReply reply);
 
   /** Drops the locks that the batch may still hold. */
   void abort();
-
-  /** Frees the thread of a suspended run when the coordinator stops. Any thread may call it. */
-  void abandon();
 }

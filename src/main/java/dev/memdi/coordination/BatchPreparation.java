@@ -49,8 +49,7 @@ final class BatchPreparation {
   private final boolean locksHome;
   private final BatchTime time;
   private final MissedRows missed;
-  private final long fetchedBytes; // per shard
-  private final boolean asksRanks;
+  private final WriteBounds bounds; // of the first request
   private final SortedMap<Integer, BatchShard> shards = new TreeMap<>();
   private final Set<Integer> participants = new TreeSet<>(); // sent a lock, or timed out
   private List<WaitingExec> requests;
@@ -74,8 +73,7 @@ final class BatchPreparation {
     this.locksHome = locksHome;
     this.time = new BatchTime(context);
     this.missed = new MissedRows(context.host());
-    this.fetchedBytes = context.limits().fetchedBytes(requests.getFirst().bounds, context.shards());
-    this.asksRanks = requests.getFirst().bounds.allowsLargeData();
+    this.bounds = requests.getFirst().bounds;
   }
 
   BatchId id() {
@@ -200,7 +198,8 @@ final class BatchPreparation {
   /** Sends a shard a keep-alive for its lock. The shard ignores it if the batch has ended. */
   private void renewLock(int shard) {
     var empty = TransactionCodec.operation(new CommitMessage.Lock(id, List.of(), false));
-    context.host().submit(shard, empty, CoordinatorLimits.LOCK_TIMEOUT, _ -> {});
+    CoordinatorHost host = context.host();
+    host.submit(shard, empty, CoordinatorLimits.LOCK_TIMEOUT, /* waits= */ false, _ -> {});
   }
 
   private void runOffLoop() {
@@ -249,7 +248,7 @@ final class BatchPreparation {
   }
 
   private @Nullable ReadCheck asRead(BatchRun run) {
-    return run.hasNoEffect() && participants.isEmpty()
+    return run.executor().hasNoEffect() && participants.isEmpty()
         ? ReadCheck.of(context, requests, run, shard(context.home()).view())
         : null;
   }
@@ -268,11 +267,7 @@ final class BatchPreparation {
   }
 
   private BatchShard shard(int number) {
-    return shards.computeIfAbsent(
-        number,
-        _ ->
-            new BatchShard(
-                number, context.host(), context.rules(), missed, fetchedBytes, asksRanks));
+    return shards.computeIfAbsent(number, _ -> new BatchShard(number, context, missed, bounds));
   }
 
   /** A script may exceed the quota, so a full heap or disk of any shard takes precedence. */
@@ -296,18 +291,16 @@ final class BatchPreparation {
   private void load(Runnable then) {
     List<BatchShard> lacking = shards.values().stream().filter(BatchShard::lacksData).toList();
     unanswered = lacking.size();
+    ShardMessenger messenger = context.messenger();
     for (BatchShard shard : lacking) {
-      shard.load(
-          context.messenger().adaptTimeout(timeout()),
-          isLong,
-          context
-              .messenger()
-              .unlessCancelled(answered -> {
-                if (!answered) {
-                  noAnswerFrom(shard.number);
-                }
-                countDown(then);
-              }));
+      Consumer<Boolean> whenLoaded =
+          answered -> {
+            if (!answered) {
+              noAnswerFrom(shard.number);
+            }
+            countDown(then);
+          };
+      shard.load(messenger.adaptTimeout(timeout()), isLong, messenger.unlessCancelled(whenLoaded));
     }
   }
 
@@ -371,34 +364,26 @@ final class BatchPreparation {
       context.host().keepAlive(() -> locked.forEach(this::renewLock));
     }
     long sentAt = context.host().millis();
-    context
-        .messenger()
-        .sendOnce(
-            shard.number,
-            TransactionCodec.operation(lock),
-            timeout(),
-            isLong,
-            reply ->
-                context
-                    .host()
-                    .offLoopIf(
-                        hasManyKeys,
-                        () -> {
-                          switch (reply.orElse(null)) {
-                            case CommitReply.Locked locked -> {
-                              shard.locked(lock, locked);
-                              time.locked(
-                                  shard.number,
-                                  locked.shardTime(),
-                                  sentAt,
-                                  lock.whole() || !lock.keys().isEmpty());
-                            }
-                            case CommitReply.Fenced(long epoch) ->
-                                failure = Optional.of(new Fenced(epoch));
-                            case null, default -> noAnswerFrom(shard.number);
-                          }
-                          countDown(whenAllReplied);
-                        }));
+    Consumer<Optional<CommitReply>> whenReplied =
+        reply -> {
+          switch (reply.orElse(null)) {
+            case CommitReply.Locked locked -> {
+              shard.locked(lock, locked);
+              boolean addsKeys = lock.whole() || !lock.keys().isEmpty();
+              time.locked(shard.number, locked.shardTime(), sentAt, addsKeys);
+            }
+            case CommitReply.Fenced(long epoch) -> failure = Optional.of(new Fenced(epoch));
+            case null, default -> noAnswerFrom(shard.number);
+          }
+          countDown(whenAllReplied);
+        };
+    ShardMessenger messenger = context.messenger();
+    messenger.sendOnce(
+        shard.number,
+        TransactionCodec.operation(lock),
+        timeout(),
+        isLong,
+        reply -> context.host().offLoopIf(hasManyKeys, () -> whenReplied.accept(reply)));
   }
 
   private void validate(BatchRun run) {

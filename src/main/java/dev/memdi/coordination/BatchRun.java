@@ -106,7 +106,7 @@ final class BatchRun implements MergedTable.Shards {
       }
     }
     var home = context.host().replica(context.home());
-    home.ifPresent(replica -> counts().add(table.counting(replica.lookups())));
+    home.ifPresent(replica -> executor.counts().add(table.counting(replica.lookups())));
     return answered;
   }
 
@@ -163,7 +163,7 @@ final class BatchRun implements MergedTable.Shards {
   private boolean isFull(long waitedMillis) {
     return bytes() > context.limits().batchBytes()
         || !unlogged.isEmpty()
-        || luaSteps() > maxSteps / 2
+        || executor.totalSteps() > maxSteps / 2
         || heapBytes() > context.limits().memoryBytes(bounds) / 4
         || context.host().millis() - startMillis > CoordinatorLimits.runMillis(waitedMillis);
   }
@@ -370,11 +370,7 @@ final class BatchRun implements MergedTable.Shards {
 
   /** Like {@link #bytes}, with an upper bound for the messages that wait for its commit. */
   long bytesInFlight() {
-    return bytes() + (afterCommit().isEmpty() ? 0 : luaSteps());
-  }
-
-  long luaSteps() {
-    return executor.totalSteps();
+    return bytes() + (executor.afterCommit().isEmpty() ? 0 : executor.totalSteps());
   }
 
   WriteBounds.Room room() {
@@ -412,6 +408,10 @@ final class BatchRun implements MergedTable.Shards {
     return table;
   }
 
+  BatchExecutor executor() {
+    return executor;
+  }
+
   List<BatchAnswer> answers() {
     return answers;
   }
@@ -421,34 +421,15 @@ final class BatchRun implements MergedTable.Shards {
     return unlogged;
   }
 
-  boolean hasNoEffect() {
-    return executor.hasNoEffect();
-  }
-
-  List<Runnable> counts() {
-    return executor.counts();
-  }
-
-  List<Runnable> beforeCommit() {
-    return executor.beforeCommit();
-  }
-
-  List<Runnable> afterCommit() {
-    return executor.afterCommit();
-  }
-
   /** The changes by shard. Call it only once. */
   SortedMap<Integer, List<ShardEffects.KeyWrite>> writes(CommitSize size) {
     SortedMap<Integer, List<ShardEffects.KeyWrite>> writes = executor.writes(size::add);
-    context
-        .clocks()
-        .unsaved()
-        .ifPresent(skews -> {
-          writes
-              .computeIfAbsent(context.home(), _ -> new ArrayList<>())
-              .add(ShardEffects.KeyWrite.hidden(skews));
-          counts().add(context.clocks()::saved);
-        });
+    Optional<StoredValue> skews = context.clocks().unsaved();
+    if (skews.isPresent()) {
+      var write = ShardEffects.KeyWrite.hidden(skews.get());
+      writes.computeIfAbsent(context.home(), _ -> new ArrayList<>()).add(write);
+      executor.counts().add(context.clocks()::saved);
+    }
     return writes;
   }
 
@@ -457,18 +438,10 @@ final class BatchRun implements MergedTable.Shards {
       Collection<Integer> of, Map<Integer, List<ShardEffects.KeyWrite>> writes) {
     SortedMap<Integer, Bytes> effects = new TreeMap<>();
     for (int shard : of) {
-      effects.put(
-          shard,
-          new ShardEffects(
-                  shardTime(shard),
-                  writes.getOrDefault(shard, List.of()),
-                  Optional.empty(),
-                  table.flushed())
-              .with(
-                  Feature.KEY_USES.isIn(context.scripts().level())
-                      ? table.furtherUses(shard)
-                      : Map.of())
-              .toBytes());
+      List<ShardEffects.KeyWrite> own = writes.getOrDefault(shard, List.of());
+      var changes = new ShardEffects(shardTime(shard), own, Optional.empty(), table.flushed());
+      boolean carriesUses = Feature.KEY_USES.isIn(context.scripts().level());
+      effects.put(shard, changes.with(carriesUses ? table.furtherUses(shard) : Map.of()).toBytes());
     }
     return effects;
   }

@@ -149,7 +149,7 @@ final class BatchScheduler {
       return null;
     }
     if (successor.isPresent()) {
-      boolean same = successor.get().equals(request.successor);
+      boolean same = successor.get().equals(request.asked.successor());
       request.end(same ? RetirementResult.RETIRED : RetirementResult.CANCELLED);
     } else if (!messenger.unresponsive().isEmpty()) {
       request.end(RetirementResult.TIMED_OUT); // it would lock the other shards in vain

@@ -48,19 +48,14 @@ final class BatchShard {
   private boolean askedReplica;
 
   BatchShard(
-      int number,
-      CoordinatorHost host,
-      CommitRules rules,
-      FetchedRows.Waiter waiter,
-      long maxBytes,
-      boolean asksRanks) {
-    this.asksRanks = asksRanks;
+      int number, CoordinatorContext context, FetchedRows.Waiter waiter, WriteBounds bounds) {
+    this.asksRanks = bounds.allowsLargeData();
     this.waiter = waiter;
     this.answers = new ShardAnswers(waiter);
-    this.maxBytes = maxBytes;
+    this.maxBytes = context.limits().fetchedBytes(bounds, context.shards());
     this.number = number;
-    this.host = host;
-    this.rules = rules;
+    this.host = context.host();
+    this.rules = context.rules();
   }
 
   boolean isWhole() {

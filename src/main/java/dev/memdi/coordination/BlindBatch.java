@@ -140,9 +140,6 @@ final class BlindBatch implements Batch {
   }
 
   @Override
-  public void abandon() {}
-
-  @Override
   public void commitFailed(CommitReply reply) {}
 
   @Override

@@ -1,6 +1,5 @@
 package dev.memdi.coordination;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.Answers;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Clock;
@@ -17,6 +16,7 @@ import dev.memdi.memory.MemoryAccount;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.raft.environment.ReplicaListener;
+import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.ShardSession;
 import dev.memdi.routing.Submission;
@@ -82,12 +82,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
       Duration timeout,
       RetirementHook hook,
       Consumer<RetirementResult> whenDone)
-      implements Command {
-    public Retire(
-        ShardGeneration successor, RetirementHook hook, Consumer<RetirementResult> whenDone) {
-      this(successor, CoordinatorLimits.LOCK_TIMEOUT, hook, whenDone);
-    }
-  }
+      implements Command {}
 
   /** The keyspace was dropped. */
   public record Stop() implements Command {}
@@ -382,39 +377,39 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     }
   }
 
+  private record DelayListener(ActorRef<Command> self, int shard) implements Submission.Listener {
+    @Override
+    public void isDelayed() {
+      self.tell(new ShardBusy(shard));
+    }
+  }
+
   private final class Host implements CoordinatorHost {
     @Override
     public void submit(
-        int shard, Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
-      Request request = new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, timeout);
-      Submission submission = new Submission(request, onThread(whenDone));
-      setup.shards.get(shard).session.tell(new ShardSession.Submit(submission));
+        int shard,
+        Operation operation,
+        Duration timeout,
+        boolean waits,
+        Consumer<Outcome> whenDone) {
+      Request request = Router.ownRequest(operation, timeout);
+      Submission submission =
+          waits
+              ? new Submission(request.with(Request.Patience.LONG_COMMANDS), onThread(whenDone))
+                  .with(new DelayListener(getContext().getSelf(), shard))
+              : new Submission(request, onThread(whenDone));
+      tell(shard, new ShardSession.Submit(submission));
+    }
+
+    private void tell(int shard, ShardSession.Command command) {
+      setup.shards.get(shard).session.tell(command);
     }
 
     @Override
     public void reportStaleLock(int shard) {
       var drop = new ControlRequest.DropStaleLocks();
       var submission = Submission.of(drop, Consistency.LINEARIZABLE, CoordinatorLimits.LOCK_CHECK);
-      setup.shards.get(shard).session.tell(new ShardSession.Submit(submission));
-    }
-
-    @Override
-    public void submitAndWait(
-        int shard, Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
-      Request request =
-          new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, timeout)
-              .with(Request.Patience.LONG_COMMANDS);
-      ActorRef<Command> self = getContext().getSelf();
-      Submission submission =
-          new Submission(request, onThread(whenDone))
-              .with(
-                  new Submission.Listener() {
-                    @Override
-                    public void isDelayed() {
-                      self.tell(new ShardBusy(shard));
-                    }
-                  });
-      setup.shards.get(shard).session.tell(new ShardSession.Submit(submission));
+      tell(shard, new ShardSession.Submit(submission));
     }
 
     @Override
@@ -425,17 +420,13 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     @Override
     public void askReplica(int shard, Runnable then) {
       var nothing = new Operation.GetMany(List.of());
-      setup
-          .shards
-          .get(shard)
-          .session
-          .tell(
-              new ShardSession.ReadOwnReplica(nothing, REPLICA_TIMEOUT, onThread(_ -> then.run())));
+      Consumer<Outcome> whenRead = onThread(_ -> then.run());
+      tell(shard, new ShardSession.ReadOwnReplica(nothing, REPLICA_TIMEOUT, whenRead));
     }
 
     @Override
     public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
-      setup.shards.get(shard).session.tell(new ShardSession.OpenSnapshot(onThread(whenDone)));
+      tell(shard, new ShardSession.OpenSnapshot(onThread(whenDone)));
     }
 
     @Override

@@ -22,29 +22,17 @@ import org.jspecify.annotations.Nullable;
  * of the coordinator.
  */
 interface CoordinatorHost {
-  /** Sends an operation to a shard's leader, and retries it until the timeout. */
-  void submit(int shard, Operation operation, Duration timeout, Consumer<Outcome> whenDone);
+  /**
+   * Sends an operation to a shard's leader, and retries it until the timeout.
+   *
+   * @param waits whether the timeout does not count while the shard runs a long command. The
+   *     coordinator learns of that by {@link TransactionCoordinator#shardIsBusy}
+   */
+  void submit(
+      int shard, Operation operation, Duration timeout, boolean waits, Consumer<Outcome> whenDone);
 
   /** Sends {@link ControlRequest.DropStaleLocks} to the coordinator of that home. */
   void reportStaleLock(int home);
-
-  /**
-   * Like {@link #submit}, but the timeout does not count while the shard runs a long command. The
-   * coordinator learns of that by {@link TransactionCoordinator#shardIsBusy}.
-   */
-  default void submitAndWait(
-      int shard, Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
-    submit(shard, operation, timeout, whenDone);
-  }
-
-  default void submit(
-      int shard, Operation operation, Duration timeout, boolean waits, Consumer<Outcome> whenDone) {
-    if (waits) {
-      submitAndWait(shard, operation, timeout, whenDone);
-    } else {
-      submit(shard, operation, timeout, whenDone);
-    }
-  }
 
   /** The table of this node's replica of a shard; empty if the node has none. */
   Optional<PublishedTable> replica(int shard);

@@ -70,7 +70,7 @@ final class ExecBatch implements Batch {
     scheduler.recordPreparation(preparation);
     switch (end) {
       case BatchPreparation.Prepared(BatchRun run, Map<Key, Long> checks) -> {
-        scheduler.recordRun(preparation.requests(), run.luaSteps());
+        scheduler.recordRun(preparation.requests(), run.executor().totalSteps());
         Draft draft = amended -> propose(run, checks, predecessors == 0 ? amended : List.of());
         boolean isLarge = run.bytes() > CoordinatorLimits.LOOP_BYTES;
         context.host().offLoopIf(isLarge, () -> listener.prepared(draft));
@@ -89,8 +89,7 @@ final class ExecBatch implements Batch {
     Set<Integer> shards = new HashSet<>(preparation.participants());
     shards.add(context.home());
     // A script's messages must be published before its answer, which a follower can't ensure.
-    long edge =
-        preparation.participants().isEmpty() && run.afterCommit().isEmpty() ? remoteEdge() : 0;
+    long edge = !hasLocks() && run.executor().afterCommit().isEmpty() ? remoteEdge() : 0;
     CommitSize size = commitSize();
     Proposal proposal;
     Map<Integer, List<ShardEffects.KeyWrite>> writes;
@@ -112,16 +111,16 @@ final class ExecBatch implements Batch {
       throw e;
     }
     preparation.requests().forEach(request -> request.checksLeft = 0);
-    run.beforeCommit().forEach(Runnable::run);
-    afterCommit = run.afterCommit();
-    counts = run.counts();
+    run.executor().beforeCommit().forEach(Runnable::run);
+    afterCommit = run.executor().afterCommit();
+    counts = run.executor().counts();
     unlogged = run.unloggedAnswers();
     changedBytes = run.table().bytes();
     checked = checks;
-    if (run.hasNoEffect()) {
+    if (run.executor().hasNoEffect()) {
       scheduler.contendedKeys().commitsOnlyReads();
     }
-    if (preparation.participants().isEmpty()) {
+    if (!hasLocks()) {
       pipeline.add(
           preparation.id(),
           preparation.requests(),
@@ -230,8 +229,8 @@ final class ExecBatch implements Batch {
     preparation.participants().forEach(shard -> context.messenger().abort(shard, preparation.id()));
   }
 
-  @Override
-  public void abandon() {
+  /** Frees the thread of a suspended run when the coordinator stops. Any thread may call it. */
+  void abandon() {
     preparation.abandon();
   }
 }

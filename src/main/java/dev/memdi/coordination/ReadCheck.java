@@ -43,8 +43,8 @@ final class ReadCheck {
     this.context = context;
     this.requests = requests;
     this.accesses = accesses;
-    this.luaSteps = run.luaSteps();
-    this.counts = run.counts();
+    this.luaSteps = run.executor().totalSteps();
+    this.counts = run.executor().counts();
     this.revisions = run.table().revisions().getOrDefault(context.home(), Map.of());
     this.uses = run.table().furtherUses(context.home());
     this.shardTime = run.shardTime(context.home());
@@ -79,7 +79,7 @@ final class ReadCheck {
         || (earlier != null && check.revisions.keySet().stream().anyMatch(earlier::contains))) {
       return null;
     }
-    run.beforeCommit().forEach(Runnable::run);
+    run.executor().beforeCommit().forEach(Runnable::run);
     return check;
   }
 
@@ -109,7 +109,8 @@ final class ReadCheck {
           context.host().count(CoordinatorEvent.RERUN, 1);
           context.messenger().later(Duration.ZERO, wakeUp);
         };
-    Outcome direct = context.host().readDirectly(read);
+    CoordinatorHost host = context.host();
+    Outcome direct = host.readDirectly(read);
     if (direct != null) {
       whenRead.accept(direct);
     } else {
@@ -117,9 +118,8 @@ final class ReadCheck {
       long bytes = answerBytes + requests.stream().mapToLong(request -> request.bytes).sum();
       context.replies().bytesInChecks += bytes;
       Consumer<Outcome> release = _ -> context.replies().bytesInChecks -= bytes;
-      context
-          .host()
-          .submit(context.home(), read, CoordinatorLimits.LOCK_TIMEOUT, release.andThen(guarded));
+      Duration timeout = CoordinatorLimits.LOCK_TIMEOUT;
+      host.submit(context.home(), read, timeout, /* waits= */ false, release.andThen(guarded));
     }
   }
 

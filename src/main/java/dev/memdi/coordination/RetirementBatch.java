@@ -1,11 +1,9 @@
 package dev.memdi.coordination;
 
-import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.resharding.RetirementHook;
 import dev.memdi.api.resharding.RetirementHook.LockPoint;
 import dev.memdi.api.resharding.RetirementResult;
-import dev.memdi.store.transaction.BatchAnswer;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.CommitReply;
@@ -13,23 +11,19 @@ import dev.memdi.store.transaction.ShardEffects;
 import dev.memdi.store.transaction.TransactionCodec;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The batch that switches a keyspace to its next generation. It locks all shards whole, runs the
- * {@link RetirementHook}, and has the retirement as its only effect. So a later coordinator
- * completes it like any other decision.
+ * The batch that switches a keyspace to its next generation. It runs the {@link RetirementHook}
+ * under its locks, and has the retirement as its effect.
  *
  * <p>Only a later coordinator could have dropped a lock while the hook ran, and it would fence the
  * commit. So the successor has all writes if the batch commits.
  */
-final class RetirementBatch implements Batch {
-  private final CoordinatorContext context;
-  private final BatchId id;
+final class RetirementBatch extends EpochBatch {
   private final WaitingRetirement request;
   private final Freeze freeze;
   private final SortedMap<Integer, LockPoint> locks = new TreeMap<>();
@@ -37,8 +31,7 @@ final class RetirementBatch implements Batch {
 
   RetirementBatch(
       CoordinatorContext context, BatchId id, WaitingRetirement request, Freeze freeze) {
-    this.context = context;
-    this.id = id;
+    super(context, id, ShardEffects.retire(request.asked.successor()), List.of());
     this.request = request;
     this.freeze = freeze;
   }
@@ -48,11 +41,12 @@ final class RetirementBatch implements Batch {
   public void prepare(Listener listener) {
     var lock = TransactionCodec.operation(new CommitMessage.Lock(id, List.of(), true));
     ShardMessenger messenger = context.messenger();
+    Duration timeout = request.asked.timeout();
     for (int i = 0; i < context.shards(); i++) {
       int shard = i;
-      messenger.sendOnce(shard, lock, request.timeout, reply -> locked(shard, reply, listener));
+      messenger.sendOnce(shard, lock, timeout, reply -> locked(shard, reply, listener));
     }
-    messenger.later(request.timeout, () -> timedOut(listener));
+    messenger.later(timeout, () -> timedOut(listener));
   }
 
   private void locked(int shard, Optional<CommitReply> reply, Listener listener) {
@@ -81,9 +75,9 @@ final class RetirementBatch implements Batch {
   private void runHook(Listener listener) {
     Consumer<Boolean> answered =
         context.messenger().unlessCancelled(ready -> answered(ready, listener));
-    request.hook.locked(
-        List.copyOf(locks.values()),
-        ready -> context.host().schedule(Duration.ZERO, () -> answered.accept(ready)));
+    Consumer<Boolean> whenReady =
+        ready -> context.host().schedule(Duration.ZERO, () -> answered.accept(ready));
+    request.asked.hook().locked(List.copyOf(locks.values()), whenReady);
   }
 
   private void answered(boolean ready, Listener listener) {
@@ -112,27 +106,9 @@ final class RetirementBatch implements Batch {
     }
   }
 
-  private Proposal propose(List<BatchAnswer> amended) {
-    SortedMap<Integer, Bytes> effects = new TreeMap<>();
-    for (int shard = 0; shard < context.shards(); shard++) {
-      effects.put(shard, ShardEffects.retire(request.successor).toBytes());
-    }
-    return new Proposal(new CommitMessage.Commit(id, Map.of(), effects, List.of(), amended));
-  }
-
-  @Override
-  public void committed(CommitMessage.Commit commit, long index) {
-    // The result promises that every shard is retired, so it waits for the releases.
-  }
-
   @Override
   public void released() {
     request.end(RetirementResult.RETIRED);
-  }
-
-  @Override
-  public boolean endsEpoch() {
-    return true;
   }
 
   @Override
@@ -141,20 +117,5 @@ final class RetirementBatch implements Batch {
         reply instanceof CommitReply.Fenced
             ? RetirementResult.NOT_LEADER
             : RetirementResult.CANCELLED);
-  }
-
-  @Override
-  public void abort() {
-    for (int shard = 0; shard < context.shards(); shard++) {
-      context.messenger().abort(shard, id);
-    }
-  }
-
-  @Override
-  public void abandon() {}
-
-  @Override
-  public void finish(Runnable next) {
-    next.run();
   }
 }

@@ -3,6 +3,7 @@ package dev.memdi.coordination;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.store.transaction.ShardQuestion;
+import dev.memdi.store.transaction.ShardQuestion.Kind;
 import dev.memdi.table.layered.FetchedRows;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,10 +66,6 @@ final class ShardAnswers {
 
   /** Drops the cached counts and draws, which may have changed before the shard was locked. */
   void forgetCounts() {
-    known
-        .keySet()
-        .removeIf(question ->
-            question.kind() == ShardQuestion.Kind.COUNT
-                || question.kind() == ShardQuestion.Kind.DRAW);
+    known.keySet().removeIf(it -> it.kind() == Kind.COUNT || it.kind() == Kind.DRAW);
   }
 }

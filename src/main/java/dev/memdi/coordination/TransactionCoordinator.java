@@ -224,7 +224,9 @@ final class TransactionCoordinator {
 
   /** Cancels a run that is suspended for a fetch, and ends a retirement. Any thread may call it. */
   void abandonRun() {
-    Optional.ofNullable(current).ifPresent(Batch::abandon);
+    if (current instanceof ExecBatch batch) {
+      batch.abandon();
+    }
     scheduler.abandonRetirement();
   }
 
@@ -430,7 +432,8 @@ final class TransactionCoordinator {
 
     private void committed(CommitMessage.Commit commit, long index) {
       batch.committed(commit, index);
-      Runnable then = batch.endsEpoch() ? () -> begin(0) : TransactionCoordinator.this::next;
+      Runnable then =
+          batch instanceof EpochBatch ? () -> begin(0) : TransactionCoordinator.this::next;
       release(commit.decisionAt(index), batch::released, () -> batch.finish(then));
     }
 

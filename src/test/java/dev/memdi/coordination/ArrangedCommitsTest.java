@@ -749,12 +749,16 @@ class ArrangedCommitsTest {
     @Override
     public void reportStaleLock(int shard) {
       Operation drop = ControlForms.of(new ControlRequest.DropStaleLocks());
-      submit(shard, drop, CoordinatorLimits.LOCK_CHECK, _ -> {});
+      submit(shard, drop, CoordinatorLimits.LOCK_CHECK, /* waits= */ false, _ -> {});
     }
 
     @Override
     public void submit(
-        int shard, Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
+        int shard,
+        Operation operation,
+        Duration timeout,
+        boolean waits,
+        Consumer<Outcome> whenDone) {
       fetches += operation instanceof Operation.Fetch ? 1 : 0;
       long answeredAt = millis + latencyMillis;
       Consumer<Outcome> reply =

@@ -513,7 +513,8 @@ class BatchPipelineTest implements CoordinatorHost {
   }
 
   @Override
-  public void submit(int to, Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
+  public void submit(
+      int to, Operation operation, Duration timeout, boolean waits, Consumer<Outcome> whenDone) {
     if (operation instanceof Operation.Coordination(Bytes message)
         && TransactionCodec.readMessage(message) instanceof CommitMessage.Commit commit
         && commit.predecessors() > 0) {

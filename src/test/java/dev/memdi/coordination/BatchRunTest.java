@@ -39,7 +39,7 @@ class BatchRunTest {
             new ShardMessenger(host),
             new ExecReplies(0, new ExecQueue(limits), host),
             new ShardClocks(0));
-    var shard = new BatchShard(0, host, StoreRules.SOUND, _ -> false, 1 << 20, true);
+    var shard = new BatchShard(0, context, _ -> false, requests.getFirst().bounds);
 
     var time = new BatchTime(context);
     now = waitedMillis;

@@ -365,12 +365,16 @@ final class CommitModel implements TransactionClients.Nodes {
     @Override
     public void reportStaleLock(int shard) {
       Operation drop = ControlForms.of(new ControlRequest.DropStaleLocks());
-      submit(shard, drop, CoordinatorLimits.LOCK_CHECK, _ -> {});
+      submit(shard, drop, CoordinatorLimits.LOCK_CHECK, /* waits= */ false, _ -> {});
     }
 
     @Override
     public void submit(
-        int shard, Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
+        int shard,
+        Operation operation,
+        Duration timeout,
+        boolean waits,
+        Consumer<Outcome> whenDone) {
       send(shard, operation, timeout, whenDone);
     }
 

@@ -212,7 +212,9 @@ class RetirementBatchTest {
                         .toList());
             hooks.add(ready);
           };
-      coordinator.add(new WaitingRetirement(new CoordinatorActor.Retire(NEXT, hook, results::add)));
+      var retire =
+          new CoordinatorActor.Retire(NEXT, CoordinatorLimits.LOCK_TIMEOUT, hook, results::add);
+      coordinator.add(new WaitingRetirement(retire));
       run();
     }
 
@@ -238,7 +240,11 @@ class RetirementBatchTest {
 
     @Override
     public void submit(
-        int shard, Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
+        int shard,
+        Operation operation,
+        Duration timeout,
+        boolean waits,
+        Consumer<Outcome> whenDone) {
       tasks.add(() -> {
         Consumer<Outcome> reply = outcome -> tasks.add(() -> whenDone.accept(outcome));
         switch (operation) {
