@@ -1,5 +1,7 @@
 package dev.memdi.lua;
 
+import dev.memdi.lua.OperatorExpression.Comparison;
+import dev.memdi.lua.OperatorExpression.Comparison.Relation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -70,9 +72,6 @@ final class LuaParser {
 
   private Statement statement() {
     int line = lexer.line();
-    if (lexer.is(LuaLexer.NAME) || lexer.is("(")) {
-      return callOrAssignment();
-    }
     if (accept("local")) {
       return accept("function") ? localFunction() : declaration();
     }
@@ -107,7 +106,7 @@ final class LuaParser {
       close("end", "do", line);
       return block;
     }
-    throw lexer.errorAtToken("unexpected symbol");
+    return callOrAssignment();
   }
 
   private Statement callOrAssignment() {
@@ -330,13 +329,14 @@ final class LuaParser {
 
   private Expression binary(String operator, Expression left, Expression right) {
     int line = lexer.lastLine();
-    OperatorExpression.Comparison.Relation relation =
-        OperatorExpression.Comparison.Relation.of(operator);
-    if (relation != null) {
-      return new OperatorExpression.Comparison(relation, left, right, line);
-    }
     return switch (operator) {
       case "and", "or" -> new OperatorExpression.Logical(operator.equals("or"), left, right, line);
+      case "==" -> new Comparison(Relation.EQUAL, left, right, line);
+      case "~=" -> new Comparison(Relation.UNEQUAL, left, right, line);
+      case "<" -> new Comparison(Relation.LESS, left, right, line);
+      case "<=" -> new Comparison(Relation.AT_MOST, left, right, line);
+      case ">" -> new Comparison(Relation.GREATER, left, right, line);
+      case ">=" -> new Comparison(Relation.AT_LEAST, left, right, line);
       case ".." -> {
         Expression[] rest =
             right instanceof OperatorExpression.Concatenation chain

@@ -90,19 +90,7 @@ abstract class OperatorExpression extends Expression {
       LESS,
       AT_MOST,
       GREATER,
-      AT_LEAST;
-
-      static @Nullable Relation of(String operator) {
-        return switch (operator) {
-          case "==" -> EQUAL;
-          case "~=" -> UNEQUAL;
-          case "<" -> LESS;
-          case "<=" -> AT_MOST;
-          case ">" -> GREATER;
-          case ">=" -> AT_LEAST;
-          default -> null;
-        };
-      }
+      AT_LEAST
     }
 
     private final Relation relation;

@@ -25,18 +25,14 @@ final class StringFormat {
   /** -1 if there is none. */
   private int precision;
 
-  private StringFormat(LuaState lua, LuaArgs args) {
+  StringFormat(LuaState lua, LuaArgs args) {
     this.lua = lua;
     this.args = args;
     this.format = args.string(1);
     this.out = new LuaBuffer(lua);
   }
 
-  static Object format(LuaState lua, LuaArgs args) {
-    return new StringFormat(lua, args).run();
-  }
-
-  private String run() {
+  String run() {
     int argument = 1;
     for (int percent; (percent = format.indexOf('%', at)) >= 0; at++) {
       out.append(format, at, percent);

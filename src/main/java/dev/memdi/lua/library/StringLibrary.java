@@ -25,7 +25,7 @@ final class StringLibrary {
         .function("reverse", StringLibrary::reverse)
         .function("lower", (lua, args) -> switchCase(lua, args.string(1), 'A'))
         .function("upper", (lua, args) -> switchCase(lua, args.string(1), 'a'))
-        .function("format", StringFormat::format)
+        .function("format", (lua, args) -> new StringFormat(lua, args).run())
         .function("find", (lua, args) -> search(lua, args, true))
         .function("match", (lua, args) -> search(lua, args, false))
         .function("gmatch", StringLibrary::matches)
