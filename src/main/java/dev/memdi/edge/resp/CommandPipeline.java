@@ -173,7 +173,7 @@ final class CommandPipeline {
 
   boolean nextAwaitsClientPause() {
     PublishPause pause = backend.clients().publishPause();
-    return pause.isOn() && isNext(name -> pause.holds(name, client));
+    return pause.isOn() && isNext(next -> pause.holds(next.name(), client));
   }
 
   /** To pause a publisher only afterwards would admit one batch of each, however many there are. */
@@ -183,14 +183,14 @@ final class CommandPipeline {
         backend.subscriptions().isCongested(Origin.THIS_NODE, 1)
             || backend.clients().peers().isFlooded();
     return (holdsAll || queued + inbox.parsed() > ClientMemory.SMALL)
-        && isNext(name -> PublishPause.publishes(name, client))
+        && isNext(next -> PublishPause.publishes(next.name(), client))
         && (holdsAll || client.node().isCongested());
   }
 
-  /** Tests the name of the next command. The queue must have a request. */
-  boolean isNext(Predicate<String> name) {
+  /** Tests the next command. The queue must have a request. */
+  boolean isNext(Predicate<Command> test) {
     Optional<Command> next = backend.commands().find(inbox.first().words());
-    return next.isPresent() && name.test(next.get().name());
+    return next.isPresent() && test.test(next.get());
   }
 
   /**
@@ -219,7 +219,7 @@ final class CommandPipeline {
   /** Only an ordered batch can have commands on both sides of one that is {@link #IN_PLACE}. */
   private boolean nextNeedsOrder() {
     return client.router().hasLeaders()
-        && (client.transaction().isPresent() || isNext(IN_PLACE::contains));
+        && (client.transaction().isPresent() || isNext(next -> IN_PLACE.contains(next.name())));
   }
 
   private void runBatch() {
@@ -329,7 +329,9 @@ final class CommandPipeline {
   }
 
   boolean nextEndsTransaction() {
-    return client.transaction().isPresent() && inbox.hasRequest() && isNext("exec"::equals);
+    return client.transaction().isPresent()
+        && inbox.hasRequest()
+        && isNext(next -> next.name().equals("exec"));
   }
 
   /** The {@code WAIT}s of a batch are equal, and share one count, which follows their writes. */
@@ -458,14 +460,8 @@ final class CommandPipeline {
     switch (plan) {
       case Plan.Now(var reply) -> replies.finishBatch(out, List.of(reply), 1);
       case Plan.Later(var work) -> runAlone(Plan.after(work, Plan::now), out);
-      case Plan.Awaited(var work) -> {
-        var _ =
-            work.get()
-                .exceptionally(failure ->
-                    () -> {
-                      throw new IllegalStateException("an asynchronous command failed", failure);
-                    })
-                .thenAccept(rest -> onThread(context, () -> resume(rest, out)));
+      case Plan.Awaited awaited -> {
+        var _ = awaited.start().thenAccept(rest -> onThread(context, () -> resume(rest, out)));
       }
       case Plan.Keyed _, Plan.Atomic _ ->
           throw new IllegalStateException("steps must begin their command");

@@ -458,7 +458,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     switch (whyInputWaits(context)) {
       case null -> startNext(context);
       case PUBLISH_RATE, EVICTED_CLIENTS -> advanceAfter(PUBLISHER_PAUSE, context);
-      case USERS -> advanceAfterUsers(context);
+      case USERS -> {
+        hasWaitedForUsers = true;
+        var _ = backend.access().afterWaiting().thenRun(suspend(context));
+      }
       case PRIMARY -> {
         primaryPolls++;
         advanceAfter(PRIMARY_POLL, context);
@@ -498,7 +501,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         && primaryPolls < MAX_PRIMARY_POLLS
         && inbox().hasRequest()
         && (backend.sentinels().isOwnPort()
-            || pipeline().isNext(name -> name.startsWith("sentinel|")));
+            || pipeline().isNext(command -> command.name().startsWith("sentinel|")));
   }
 
   private boolean needsUsers() {
@@ -506,11 +509,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         && !hasWaitedForUsers
         && client().node().user().isWaiting()
         && inbox().hasRequest()
-        && backend
-            .commands()
-            .find(inbox().first().words())
-            .filter(command -> !client().node().meets(command.needs()))
-            .isPresent();
+        && pipeline().isNext(command -> !client().node().meets(command.needs()));
   }
 
   private void startNext(ChannelHandlerContext context) {
@@ -540,26 +539,19 @@ final class Connection extends ChannelInboundHandlerAdapter {
     return Duration.ofMillis(pauseMillis);
   }
 
-  private void advanceAfterUsers(ChannelHandlerContext context) {
-    suspended = true;
-    Runnable resume =
-        () -> {
-          suspended = false;
-          hasWaitedForUsers = true;
-          advance(context);
-        };
-    var _ = backend.access().afterWaiting().thenRun(() -> onThread(context, resume));
+  private void advanceAfter(Duration time, ChannelHandlerContext context) {
+    var _ = context.executor().schedule(suspend(context), time.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  private void advanceAfter(Duration time, ChannelHandlerContext context) {
+  /** Returns what ends the suspension. It queues a task, since a future would hide a failure. */
+  private Runnable suspend(ChannelHandlerContext context) {
     suspended = true;
     Runnable resume =
         () -> {
           suspended = false;
           advance(context);
         };
-    Runnable later = () -> onThread(context, resume); // the future would hide its failure
-    var _ = context.executor().schedule(later, time.toNanos(), TimeUnit.NANOSECONDS);
+    return () -> onThread(context, resume);
   }
 
   /** Replies with a protocol error and ends the connection. */

@@ -11,6 +11,7 @@ import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.routing.Delivery;
 import dev.memdi.routing.Router;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -157,15 +158,13 @@ final class PopReplies {
       return 0;
     }
     int bytes = out.length();
-    out.moveTo(
-        context,
-        context
-            .newPromise()
-            .addListener(write -> {
-              if (write.isSuccess()) {
-                written(taken);
-              }
-            }));
+    ChannelPromise promise = context.newPromise();
+    promise.addListener(write -> {
+      if (write.isSuccess()) {
+        written(taken);
+      }
+    });
+    out.moveTo(context, promise);
     return bytes;
   }
 

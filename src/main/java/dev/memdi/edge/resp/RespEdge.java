@@ -17,6 +17,7 @@ import dev.memdi.tls.ClientTls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -121,10 +122,8 @@ public final class RespEdge {
     return bind(host, port, backend)
         .thenApply(listening -> {
           stopInOrder(system);
-          var _ =
-              system
-                  .getWhenTerminated()
-                  .thenRun(backend.sentinels().announceTo(failovers::announceSwitch));
+          Runnable stopAnnouncing = backend.sentinels().announceTo(failovers::announceSwitch);
+          var _ = system.getWhenTerminated().thenRun(stopAnnouncing);
           return (InetSocketAddress) listening.localAddress();
         });
   }
@@ -210,18 +209,15 @@ public final class RespEdge {
                   }
                 });
     CompletableFuture<Channel> bound = new CompletableFuture<>();
-    bootstrap
-        .bind(host, port)
-        .addListener(
-            (ChannelFutureListener)
-                future -> {
-                  if (future.isSuccess()) {
-                    listeners.add(future.channel());
-                    bound.complete(future.channel());
-                  } else {
-                    bound.completeExceptionally(future.cause());
-                  }
-                });
+    ChannelFuture binding = bootstrap.bind(host, port);
+    binding.addListener(_ -> {
+      if (binding.isSuccess()) {
+        listeners.add(binding.channel());
+        bound.complete(binding.channel());
+      } else {
+        bound.completeExceptionally(binding.cause());
+      }
+    });
     return bound;
   }
 

@@ -104,7 +104,6 @@ public final class Client {
     stats.set(ClientFlag.NO_TOUCH, false);
     silent = false;
     skipped = 0;
-    unwatch();
     endTransaction();
     stateChanges.reset();
   }
@@ -346,8 +345,10 @@ public final class Client {
     transaction = Optional.of(new Transaction());
   }
 
+  /** Also forgets the watched keys. */
   public void endTransaction() {
     transaction = Optional.empty();
+    unwatch();
   }
 
   public StateChanges stateChanges() {

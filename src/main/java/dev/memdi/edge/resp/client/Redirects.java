@@ -6,9 +6,9 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.cluster.peer.PeerNote;
+import dev.memdi.cluster.peer.PeerNote.Topic;
 import dev.memdi.cluster.peer.Peers;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -42,14 +42,13 @@ public final class Redirects implements Peers.Service {
       return;
     }
     peers.ask(
-        new PeerNote(PeerNote.Topic.TRACKING, FIND, id, userOf(client)),
+        new PeerNote(Topic.TRACKING, FIND, id, userOf(client)),
         answers ->
             whenDone.accept(
                 answers.entrySet().stream()
                     .filter(answer -> answer.getValue().equals(FOUND))
-                    .map(Map.Entry::getKey)
-                    .findFirst()
-                    .map(node -> new Target(node, id))));
+                    .map(answer -> new Target(answer.getKey(), id))
+                    .findFirst()));
   }
 
   /** Returns false if the target is known to be gone. */
@@ -67,7 +66,7 @@ public final class Redirects implements Peers.Service {
       names.forEach(name -> out.putBytes(((ReplyValue.Bulk) name).bytes()));
     }
     PeerNote note =
-        new PeerNote(PeerNote.Topic.TRACKING, INVALIDATE, target.id, userOf(client), out.toBytes());
+        new PeerNote(Topic.TRACKING, INVALIDATE, target.id, userOf(client), out.toBytes());
     if (peers.send(target.node, note)) {
       return true;
     }
@@ -106,11 +105,8 @@ public final class Redirects implements Peers.Service {
     if (!deliver(note.number(), note.name(), messages)) {
       ByteWriter target = new ByteWriter();
       target.putLong(note.number());
-      var _ =
-          peers.send(
-              from,
-              new PeerNote(
-                  PeerNote.Topic.TRACKING, BROKEN, tracker, Bytes.EMPTY, target.toBytes()));
+      var broken = new PeerNote(Topic.TRACKING, BROKEN, tracker, Bytes.EMPTY, target.toBytes());
+      var _ = peers.send(from, broken);
     }
   }
 

@@ -3,12 +3,14 @@ package dev.memdi.edge.resp.client;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.OwnRefusals;
 import dev.memdi.api.Refusal;
+import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -79,11 +81,7 @@ public final class StateChanges {
   }
 
   private static boolean hasCredentials(List<Bytes> hello) {
-    return hello.reversed().stream().skip(2).anyMatch(argument -> is(argument, "auth"));
-  }
-
-  private static boolean is(Bytes argument, String text) {
-    return argument.length() == text.length() && argument.utf8().equalsIgnoreCase(text);
+    return hello.reversed().stream().skip(2).anyMatch(word -> Arguments.is(word, "auth"));
   }
 
   /** Whether commands are refused until the client retries a failed change. */
@@ -117,7 +115,7 @@ public final class StateChanges {
 
   private boolean keepsDatabase(Change change, List<Bytes> arguments) {
     return change == Change.DATABASE
-        && is(arguments.getLast(), Integer.toString(client.database()));
+        && Arguments.is(arguments.getLast(), Integer.toString(client.database()));
   }
 
   /** Notes that a command has failed that was not to be queued. */
@@ -175,24 +173,17 @@ public final class StateChanges {
         : switch (plan) {
           case Plan.Now(var reply) ->
               new Plan.Now(() -> replied(command, change, attempt(command, arguments, reply)));
-          case Plan.Awaited(var work) ->
-              new Plan.Awaited(() ->
-                  work.get()
-                      .exceptionally(StateChanges::rethrowing)
-                      .thenApply(rest ->
-                          () -> follow(command, arguments, attempt(command, arguments, rest))));
+          case Plan.Awaited awaited -> {
+            Function<Supplier<Plan>, Supplier<Plan>> followRest =
+                rest -> () -> follow(command, arguments, attempt(command, arguments, rest));
+            yield new Plan.Awaited(() -> awaited.start().thenApply(followRest));
+          }
           case Plan.Atomic _ -> { // it changes no state, so its outcome does not matter
             forgetTransaction();
             yield plan;
           }
           case Plan.Later _, Plan.Keyed _ -> plan; // only a valid CLIENT TRACKING ON
         };
-  }
-
-  private static Supplier<Plan> rethrowing(Throwable failure) {
-    return () -> {
-      throw new IllegalStateException("an asynchronous command failed", failure);
-    };
   }
 
   private <T> T attempt(String command, List<Bytes> arguments, Supplier<T> step) {

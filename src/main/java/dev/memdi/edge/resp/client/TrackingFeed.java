@@ -1,9 +1,7 @@
 package dev.memdi.edge.resp.client;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
-import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -64,7 +62,7 @@ final class TrackingFeed {
             .toList();
     Operation revision = new Operation.UnchangedSince(any, Revision.NONE);
     Duration timeout = Duration.ofMillis(MAX_LAG * TrackingTable.TICK_MILLIS);
-    this.probe = new Request(revision, Ack.QUORUM, Consistency.LINEARIZABLE, timeout);
+    this.probe = Router.ownRequest(revision, timeout);
   }
 
   /** Asks for the next page. An earlier poll may still answer first. */

@@ -96,15 +96,12 @@ final class TrackingTable {
 
   /** A feed has read its retired shard to the end. */
   void retired(Runnable retry) {
-    router.continueAfter(
-        ShardGeneration.of(view.keyspace()),
-        _ ->
-            after(
-                0,
-                () -> {
-                  followRouter();
-                  retry.run();
-                }));
+    Runnable follow =
+        () -> {
+          followRouter();
+          retry.run();
+        };
+    router.continueAfter(ShardGeneration.of(view.keyspace()), _ -> after(0, follow));
   }
 
   /** Moves the feeds to the present of the serving generation, if that has changed. */

@@ -63,9 +63,7 @@ public final class FollowerCount {
       Map<String, Status.Replica> byNode = shards.getOrDefault(shard, Map.of());
       long now =
           byNode.values().stream().max(BEST_INFORMED).map(best -> count(best, byNode)).orElse(0L);
-      long max = Math.max(now, counts.getOrDefault(shard, 0L));
-      counts.put(shard, max);
-      min = Math.min(min, max);
+      min = Math.min(min, counts.merge(shard, now, Math::max));
     }
     return min;
   }

@@ -76,8 +76,7 @@ public record SlotMap(RedisNode self, List<RedisNode> nodes, List<Range> ranges)
 
   private static Range range(
       int from, int to, Status.Shard shard, Map<String, RedisNode> nodes, RedisNode self) {
-    Optional<RedisNode> led =
-        shard.leader().flatMap(id -> Optional.ofNullable(nodes.get(id.name())));
+    Optional<RedisNode> led = shard.leader().map(id -> nodes.get(id.name()));
     RedisNode leader = led.orElse(self);
     List<RedisNode> replicas =
         shard.replicas().stream()

@@ -160,17 +160,16 @@ public final class CommandRow {
     return this;
   }
 
-  /** Adds an ACL category that follows neither from the flags nor from the group. */
-  public CommandRow also(Category category) {
-    categories.add(category);
+  /** Adds ACL categories that follow neither from the flags nor from the group. */
+  public CommandRow also(Category... more) {
+    categories.addAll(List.of(more));
     return this;
   }
 
   /** Names all ACL categories besides those of the group. In Redis' modules, flags imply none. */
   public CommandRow onlyIn(Category... all) {
     impliesCategories = false;
-    categories.addAll(List.of(all));
-    return this;
+    return also(all);
   }
 
   /** Puts the command into another group and category than the other rows of its class. */

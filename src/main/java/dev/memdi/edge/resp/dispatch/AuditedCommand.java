@@ -18,7 +18,7 @@ public final class AuditedCommand {
   private final Supplier<Consumer<Outcome>> begin;
 
   private AuditedCommand(Call call) {
-    this.begin = call.client().node().auditOf(call.command().name(), target(call));
+    this.begin = call.node().auditOf(call.command().name(), target(call));
   }
 
   /** The first argument. The arguments after it may be secret. */
@@ -29,7 +29,7 @@ public final class AuditedCommand {
 
   /** Writes a line before a change of the cluster, which would outlast a crash of this node. */
   public static void startsChange(Call call) {
-    call.client().node().auditStart(call.command().name(), target(call));
+    call.node().auditStart(call.command().name(), target(call));
   }
 
   /** Returns the same plan, which also records how an operator's command ends. */

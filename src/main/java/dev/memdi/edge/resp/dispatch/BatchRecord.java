@@ -14,6 +14,7 @@ import dev.memdi.edge.resp.protocol.SetScanner;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.routing.SlowExecution;
 import dev.memdi.routing.guard.PlainSets;
+import dev.memdi.statistics.KeySampling;
 import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.statistics.RequestTally;
 import java.util.ArrayDeque;
@@ -46,7 +47,7 @@ public final class BatchRecord {
   private final RespBackend backend;
   private final Client client;
   private final RequestTally tally;
-  private final @Nullable SampledBatch sampled;
+  private final @Nullable SampledBatch sampled; // null while no sample runs
   private WireRequest[] requests;
   private @Nullable PlainSets sets; // in place of the requests
   private int count;
@@ -66,7 +67,8 @@ public final class BatchRecord {
     this.client = client;
     this.tally = new RequestTally(backend.statistics().node(), NodeStatistics.Protocol.REDIS);
     this.requests = new WireRequest[expected];
-    this.sampled = SampledBatch.of(backend, client);
+    KeySampling sampling = backend.statistics().node().sampling();
+    this.sampled = sampling.isOn() ? new SampledBatch(sampling, client) : null;
   }
 
   /** Adds a request; {@code command} is null if it is unknown. */
@@ -189,10 +191,10 @@ public final class BatchRecord {
       // a script can return any error, and must not hide from monitors that way
       if (!command.takes(request(at).words().size())
           || (REJECTIONS.contains(code) && !command.isIn(Category.SCRIPTING))) {
-        backend.statistics().of(command).rejected().increment();
+        backend.statistics().of(command.name()).rejected().increment();
         set(at, null);
       } else {
-        backend.statistics().of(command).failed().increment();
+        backend.statistics().of(command.name()).failed().increment();
       }
     }
   }
@@ -206,7 +208,7 @@ public final class BatchRecord {
   public void monitor(IntUnaryOperator databaseAt) {
     if (sampled != null && !monitored && !isOfJavaClient()) {
       long nanos = untilWait < 0 ? tally.elapsedNanos() : untilWait;
-      sampled.offer(count, nanos, this::command, this::request, databaseAt);
+      sampled.offer(this, count, nanos, databaseAt);
     }
     if (!monitored && !backend.monitors().isEmpty() && !isOfJavaClient()) {
       List<Monitors.Line> lines = new ArrayList<>();
@@ -260,7 +262,7 @@ public final class BatchRecord {
     for (int i = 0; i < (commands == null ? Math.min(count, 1) : count); i++) {
       Command command = command(i);
       if (command != null) {
-        backend.statistics().of(command).times().add(nanos / count, takeAll(command, i));
+        backend.statistics().of(command.name()).times().add(nanos / count, takeAll(command, i));
       }
     }
     requests = NO_REQUESTS; // an idle connection must not hold them

@@ -9,8 +9,10 @@ import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats.ClientFlag;
+import dev.memdi.edge.resp.client.GuardedNode;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.command.EdgeContext;
+import dev.memdi.routing.guard.GuardedRouter;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -45,8 +47,12 @@ public record Call(
   }
 
   @Override
-  public Router router() {
+  public GuardedRouter router() {
     return client.router();
+  }
+
+  public GuardedNode node() {
+    return client.node();
   }
 
   /** Clients of Redis Cluster expect that a command stays in its slot. */

@@ -4,6 +4,7 @@ import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The command categories of Redis' ACLs, in the order of {@code ACL CAT}. */
 public enum Category {
@@ -60,12 +61,7 @@ public enum Category {
 
   /** Finds a category by its name, ignoring case. */
   public static Optional<Category> named(String name) {
-    for (Category category : values()) {
-      if (category.text().equalsIgnoreCase(name)) {
-        return Optional.of(category);
-      }
-    }
-    return Optional.empty();
+    return Stream.of(values()).filter(it -> it.text().equalsIgnoreCase(name)).findFirst();
   }
 
   public String text() {

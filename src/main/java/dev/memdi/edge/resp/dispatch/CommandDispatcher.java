@@ -168,7 +168,6 @@ public final class CommandDispatcher {
     client.stateChanges().failed(name, request.words(), e);
     if (open != null && name.equals("exec")) { // else all later commands would be queued
       client.endTransaction();
-      client.unwatch();
       return Plan.now(Reply.error(Errors.ABORTED + line.replaceFirst("^ERR ", "")));
     }
     return Plan.now(Reply.error(line));
@@ -180,7 +179,7 @@ public final class CommandDispatcher {
   public static Plan planIfAllowed(Call call) {
     Plan plan = call.command().action().plan(call);
     if (plan instanceof Plan.Keyed keyed) {
-      CommandException.throwIf(call.client().router().checks().refuse(keyed.steps()));
+      CommandException.throwIf(call.router().checks().refuse(keyed.steps()));
     }
     return plan;
   }
@@ -189,7 +188,7 @@ public final class CommandDispatcher {
    * Throws if the user may not do the command. As in Redis, other errors are left to {@code EXEC}.
    */
   private static void refuseDenied(Call call) {
-    if (call.client().node().user().grants().isUnlimited()
+    if (call.node().user().grants().isUnlimited()
         || call.command().isIn(Category.CONNECTION)) { // no keys, and CLIENT CACHING would act now
       return;
     }

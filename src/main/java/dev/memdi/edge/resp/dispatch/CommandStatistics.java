@@ -39,11 +39,7 @@ public final class CommandStatistics implements NodeStatistics.ScriptCounts {
     return node;
   }
 
-  Calls of(Command command) {
-    return of(command.name());
-  }
-
-  private Calls of(String command) {
+  Calls of(String command) {
     Calls known = calls.get(command);
     return known != null
         ? known

@@ -11,6 +11,7 @@ import dev.memdi.edge.resp.client.Tracking;
 import dev.memdi.edge.resp.cluster.Outages;
 import dev.memdi.edge.resp.cluster.Redirection;
 import dev.memdi.edge.resp.cluster.Sentinels;
+import dev.memdi.edge.resp.cluster.Topology;
 import dev.memdi.edge.resp.pubsub.Subscriptions;
 import dev.memdi.routing.ClientMemory;
 import java.util.List;
@@ -73,6 +74,10 @@ public record RespBackend(
 
   public Redirection redirection() {
     return shared.redirection();
+  }
+
+  public Topology topology() {
+    return shared.topology();
   }
 
   public Outages outages() {

@@ -4,14 +4,11 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.edge.resp.client.Client;
-import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.statistics.KeySampling;
 import dev.memdi.statistics.LoadSample;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /** Offers the commands of a {@link BatchRecord} to the node's running samples of keys. */
 final class SampledBatch {
@@ -22,15 +19,9 @@ final class SampledBatch {
   private final Client client;
   private int[] replyBytes = {};
 
-  private SampledBatch(KeySampling sampling, Client client) {
+  SampledBatch(KeySampling sampling, Client client) {
     this.sampling = sampling;
     this.client = client;
-  }
-
-  /** Null while no sample runs. */
-  static @Nullable SampledBatch of(RespBackend backend, Client client) {
-    KeySampling sampling = backend.statistics().node().sampling();
-    return sampling.isOn() ? new SampledBatch(sampling, client) : null;
   }
 
   void replied(int at, int bytes) {
@@ -41,18 +32,13 @@ final class SampledBatch {
   }
 
   /** Offers the commands that were executed, which share {@code nanos}. */
-  void offer(
-      int count,
-      long nanos,
-      IntFunction<@Nullable Command> commands,
-      IntFunction<WireRequest> requests,
-      IntUnaryOperator databases) {
+  void offer(BatchRecord batch, int count, long nanos, IntUnaryOperator databases) {
     for (LoadSample sample : sampling.running()) {
       for (int at = 0; at < count; at++) {
-        Command command = commands.apply(at);
+        Command command = batch.command(at);
         long times = command == null ? 0 : sample.draw();
         if (command != null && times > 0) {
-          List<Bytes> words = requests.apply(at).words();
+          List<Bytes> words = batch.request(at).words();
           int database = databases.applyAsInt(at);
           List<Key> keys =
               command.isIn(Category.PUBSUB) // Redis declares shard channels as keys

@@ -31,6 +31,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -256,9 +257,9 @@ public final class TransactionRun {
     }
     ReplyWriter encoded = encode(reply);
     long bytes = listed + encoded.length();
-    Optional<Refusal> refusal = tooLarge(bytes);
-    if (refusal.isPresent()) {
-      return Reply.error(CommandException.line(refusal.get()));
+    long limit = backend.live().limits().message();
+    if (bytes > limit) {
+      return Reply.error(CommandException.line(new Refusal.TooLarge("the answer", bytes, limit)));
     }
     listed = bytes;
     if (!isUnpaidList(call) || reply instanceof Reply.Failure) {
@@ -272,13 +273,6 @@ public final class TransactionRun {
     ReplyWriter out = new ReplyWriter(client.version());
     reply.write(out);
     return out;
-  }
-
-  private Optional<Refusal> tooLarge(long bytes) {
-    long limit = backend.live().limits().message();
-    return bytes > limit
-        ? Optional.of(new Refusal.TooLarge("the answer", bytes, limit))
-        : Optional.empty();
   }
 
   private List<Step> steps() {
@@ -306,15 +300,12 @@ public final class TransactionRun {
         client.router().hasLeaders() && ExecRouting.isNeededFor(all, client.router());
     Operation operation = coordinated ? client.options().exec(all) : all;
     Request request = client.options().request(operation, Consistency.LINEARIZABLE);
-    return Plan.<Outcome>after(
-        whenDone ->
-            client
-                .router()
-                .submit(
-                    new Submission(request, whenDone)
-                        .with(Pacing.WAIT)
-                        .abandonedIf(client.options().givesUp())),
-        this::written);
+    Consumer<Consumer<Outcome>> submit =
+        whenDone -> {
+          Submission write = new Submission(request, whenDone).with(Pacing.WAIT);
+          client.router().submit(write.abandonedIf(client.options().givesUp()));
+        };
+    return Plan.after(submit, this::written);
   }
 
   private Plan written(Outcome outcome) {

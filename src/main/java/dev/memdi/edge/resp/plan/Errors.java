@@ -38,6 +38,13 @@ public final class Errors {
     return Reply.error(INTERNAL);
   }
 
+  /** Throws the error {@code ERR} with that message if a command is invalid. */
+  public static void refuseIf(boolean invalid, String why) {
+    if (invalid) {
+      throw new CommandException("ERR " + why);
+    }
+  }
+
   /** For a transaction of which nothing was executed. */
   public static CommandException aborted(Refusal refusal) {
     return new CommandException(ABORTED + CommandException.line(refusal));

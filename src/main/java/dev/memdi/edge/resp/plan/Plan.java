@@ -42,7 +42,16 @@ public sealed interface Plan {
   record Later(Consumer<Consumer<Reply>> work) implements Plan {}
 
   /** Asynchronous work, after which the connection's thread plans the rest of the command. */
-  record Awaited(Supplier<CompletionStage<Supplier<Plan>>> work) implements Plan {}
+  record Awaited(Supplier<CompletionStage<Supplier<Plan>>> work) implements Plan {
+    /** Starts the work. If it fails, the rest of the command throws. */
+    public CompletionStage<Supplier<Plan>> start() {
+      return work.get()
+          .exceptionally(failure ->
+              () -> {
+                throw new IllegalStateException("an asynchronous command failed", failure);
+              });
+    }
+  }
 
   /** Starts {@code work}, and plans the rest of the command from its result. */
   static <T> Plan after(Consumer<Consumer<T>> work, Function<T, Plan> rest) {

@@ -4,7 +4,6 @@ import dev.memdi.edge.output.PacedOutput;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.epoll.EpollTcpInfo;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.channel.unix.RawUnixChannelOption;
 import io.netty.channel.unix.UnixChannel;
@@ -13,7 +12,6 @@ import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The pending input and output of a connection, for {@code CLIENT LIST}. Thread-safe.
@@ -64,8 +62,13 @@ public record ConnectionActivity(Channel channel, RequestQueue inbox, PacedOutpu
 
   /** Like {@link #isInputClosed}, but it asks the kernel, which may know it earlier. */
   public boolean hasPeerClosed() {
-    EpollTcpInfo tcp = tcp();
-    return isInputClosed() || (tcp != null && tcp.state() != TCP_ESTABLISHED);
+    try {
+      return isInputClosed()
+          || (channel instanceof EpollSocketChannel tcp
+              && tcp.tcpInfo().state() != TCP_ESTABLISHED);
+    } catch (ChannelException closed) {
+      return false;
+    }
   }
 
   /**
@@ -102,14 +105,6 @@ public record ConnectionActivity(Channel channel, RequestQueue inbox, PacedOutpu
     return unsent == 0 && (info.getInt(UNACKED) == 0 || (isLocal && !stalled))
         ? Transfer.COMPLETE
         : new Transfer(sent + unsent, sent == 0 ? -1 : info.getLong(BYTES_ACKED), stalled);
-  }
-
-  private @Nullable EpollTcpInfo tcp() {
-    try {
-      return channel instanceof EpollSocketChannel socket ? socket.tcpInfo() : null;
-    } catch (ChannelException closed) {
-      return null;
-    }
   }
 
   /** Whether the connection reads from the socket. */

@@ -2,6 +2,7 @@ package dev.memdi.edge.resp.protocol;
 
 import dev.memdi.api.Bytes;
 import java.io.ByteArrayOutputStream;
+import java.net.ProtocolException;
 import java.util.ArrayList;
 import java.util.List;
 

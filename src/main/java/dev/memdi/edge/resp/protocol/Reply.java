@@ -2,8 +2,10 @@ package dev.memdi.edge.resp.protocol;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ReplyValue;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** A reply that can be written in either version of the protocol. */
 public interface Reply {
@@ -71,6 +73,11 @@ public interface Reply {
 
   static Reply array(Reply... replies) {
     return array(List.of(replies));
+  }
+
+  /** An array with the reply for each item. */
+  static <T> Reply arrayOf(Collection<T> items, Function<? super T, Reply> reply) {
+    return array(items.stream().map(reply).toList());
   }
 
   /** A set; an array in version 2. */

@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.command.Arguments;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.net.ProtocolException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -8,6 +8,7 @@ import dev.memdi.command.Arguments;
 import dev.memdi.testing.FewerTries;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.net.ProtocolException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -98,18 +98,13 @@ final class ConnectionPages implements KeyPages {
   @Override
   public void reserve(long bytes, Runnable next) {
     releaseSpace();
-    var _ =
-        call.backend()
-            .memory()
-            .reserve(
-                bytes,
-                granted ->
-                    call.client()
-                        .thread()
-                        .execute(() -> {
-                          space = granted;
-                          next.run();
-                        }));
+    Consumer<Reservation> use =
+        granted -> {
+          space = granted;
+          next.run();
+        };
+    Executor thread = call.client().thread();
+    var _ = call.backend().memory().reserve(bytes, it -> thread.execute(() -> use.accept(it)));
   }
 
   void releaseSpace() {
@@ -123,7 +118,7 @@ final class ConnectionPages implements KeyPages {
   public void names(
       int database, Bytes prefix, Optional<Key> after, int limit, Consumer<Result.Page> next) {
     Bytes stored = Database.prefix(database).concat(prefix);
-    if (call.client().router().checks().hidesAll(stored)) {
+    if (call.router().checks().hidesAll(stored)) {
       next.accept(new Result.Page(List.of(), false));
       return;
     }
@@ -142,7 +137,7 @@ final class ConnectionPages implements KeyPages {
 
   @Override
   public void count(int database, LongConsumer next) {
-    if (call.client().router().checks().hidesAll(Database.prefix(database))) {
+    if (call.router().checks().hidesAll(Database.prefix(database))) {
       next.accept(0);
       return;
     }
@@ -188,11 +183,11 @@ final class ConnectionPages implements KeyPages {
 
   @Override
   public List<Bytes> beginFlush() {
-    List<Bytes> prefixes = call.client().router().checks().changeable().inOrder();
-    audit = call.client().router().checks().auditOfFlush(call.command().name(), call.database());
+    List<Bytes> prefixes = call.router().checks().changeable().inOrder();
+    audit = call.router().checks().auditOfFlush(call.command().name(), call.database());
     if (prefixes.isEmpty()) {
       audit.accept(AuditLog.Outcome.DENIED);
-      throw new CommandException(call.client().node().user().denied(Verb.READ, ""));
+      throw new CommandException(call.node().user().denied(Verb.READ, ""));
     }
     consistency =
         call.router().keyspace().isLeaderless() ? Consistency.LOCAL : Consistency.LINEARIZABLE;
@@ -266,7 +261,7 @@ final class ConnectionPages implements KeyPages {
         && call.backend().redirection().dividesKeysFor(call.client())) {
       readOwnShards(operation, next);
     } else {
-      route(call.client().router(), submission(operation, next));
+      route(call.router(), submission(operation, next));
     }
   }
 
@@ -286,7 +281,7 @@ final class ConnectionPages implements KeyPages {
   }
 
   private void readOwnShards(Operation read, Consumer<Outcome> next) {
-    GuardedRouter router = call.client().router().pinned();
+    GuardedRouter router = call.router().pinned();
     List<Integer> shards;
     try {
       shards = call.backend().redirection().shardsToList(router.keyspace(), call.client());

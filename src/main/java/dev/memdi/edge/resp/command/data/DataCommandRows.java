@@ -149,14 +149,14 @@ public final class DataCommandRows {
 
   /** In a batch, the read could become part of a write, or go to a follower. */
   private static Plan atLeader(Step step, Call call) {
-    CommandException.throwIf(call.client().router().checks().refuse(List.of(step)));
+    CommandException.throwIf(call.router().checks().refuse(List.of(step)));
     if (call.joinsTransaction()) {
       return asScript(call, step.keys());
     }
     CommandBatch.Options own = call.client().options();
     CommandBatch batch =
         new CommandBatch(
-            call.client().router(),
+            call.router(),
             new CommandBatch.Options(
                 own.ack(), Consistency.LINEARIZABLE, _ -> false, own.timeout()));
     int number = batch.add(List.of(step));

@@ -72,7 +72,7 @@ final class OneMoment implements Runnable {
     revisions(after -> {
       if (after.equals(before) && call.router().keyspace().first() == generation) {
         pages.send(reply);
-      } else if (call.size() == 1 && !call.client().router().checks().readsByPattern()) {
+      } else if (call.size() == 1 && !call.router().checks().readsByPattern()) {
         lock(); // the count reads no names
       } else {
         lockIfFew(reply);
@@ -90,7 +90,7 @@ final class OneMoment implements Runnable {
             lock();
           }
         });
-    call.client().router().readCandidates(pages.submission(count, next));
+    call.router().readCandidates(pages.submission(count, next));
   }
 
   /** Gives up the first list, since the coordinator's reply may need its memory. */
@@ -111,7 +111,7 @@ final class OneMoment implements Runnable {
   }
 
   private void revisions(Consumer<Result> next) {
-    call.client().router().revisions(pages.submission(command, orFail(next)));
+    call.router().revisions(pages.submission(command, orFail(next)));
   }
 
   private Consumer<Outcome> orFail(Consumer<Result> next) {

@@ -70,8 +70,7 @@ public final class ScriptCommandRows {
     if (call.backend().isReplicaPort()) {
       return Plan.one(script.lackingReplicas(), ScriptCommandRows::replyOfReplica);
     }
-    boolean lacksReplicas =
-        call.backend().shared().minReplicas().refusesWrites(call.client().router());
+    boolean lacksReplicas = call.backend().shared().minReplicas().refusesWrites(call.router());
     return Plan.one(
         lacksReplicas ? script.lackingReplicas() : script,
         answers -> ScriptReport.replyOf(answers.result(0)));

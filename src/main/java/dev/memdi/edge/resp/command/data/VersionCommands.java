@@ -72,10 +72,10 @@ public final class VersionCommands {
   }
 
   private static Condition condition(Call call) {
-    if (!call.client().router().keyspace().isLeaderless()) {
+    if (!call.router().keyspace().isLeaderless()) {
       throw new CommandException(
           "ERR keyspace %s has leaders, and needs no context: use WATCH, CAS or SET IFEQ"
-              .formatted(call.client().router().keyspace().name()));
+              .formatted(call.router().keyspace().name()));
     }
     return new Condition.Seen(
         Context.parse(Arguments.latin1(call.argument(2)))

@@ -143,7 +143,7 @@ public final class HotKeysCommands {
   }
 
   private static Plan get(Call call) {
-    User viewer = call.client().node().user();
+    User viewer = call.node().user();
     return withReports(
         call,
         (all, reply) -> {

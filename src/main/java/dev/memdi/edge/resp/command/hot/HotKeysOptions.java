@@ -1,5 +1,7 @@
 package dev.memdi.edge.resp.command.hot;
 
+import static dev.memdi.edge.resp.plan.Errors.refuseIf;
+
 import dev.memdi.api.Bytes;
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.codec.ByteReader;
@@ -20,7 +22,7 @@ import java.util.stream.IntStream;
  */
 record HotKeysOptions(List<Metric> metrics, int count, int seconds, int ratio, BitSet slots) {
   static HotKeysOptions parse(Call call) {
-    check(call.size() >= 4 && call.option(2).equals("METRICS"), "METRICS parameter is required");
+    refuseIf(call.size() < 4 || !call.option(2).equals("METRICS"), "METRICS parameter is required");
     int at = 4 + number(call, 3, 2, "METRICS count must be > 0 and <= 2");
     List<Metric> metrics = metrics(call, at);
     int count = 10;
@@ -47,38 +49,32 @@ record HotKeysOptions(List<Metric> metrics, int count, int seconds, int ratio, B
 
   /** As in Redis, an unknown metric beside a known one is ignored. */
   private static List<Metric> metrics(Call call, int end) {
-    check(end <= call.size(), "METRICS count does not match number of metric types provided");
+    refuseIf(end > call.size(), "METRICS count does not match number of metric types provided");
     List<String> names =
         IntStream.range(4, end)
             .mapToObj(call::option)
             .filter(name -> name.matches("CPU|NET"))
             .sorted()
             .toList();
-    check(!names.isEmpty(), "METRICS no valid metrics passed. Supported: CPU|NET");
-    check(
-        Set.copyOf(names).size() == names.size(),
+    refuseIf(names.isEmpty(), "METRICS no valid metrics passed. Supported: CPU|NET");
+    refuseIf(
+        Set.copyOf(names).size() != names.size(),
         "METRICS " + names.getFirst() + " defined more than once!");
     return names.stream().map(Metric::valueOf).toList();
   }
 
   private static int addSlots(Call call, int at, BitSet slots) {
-    check(call.redirects(), "SLOTS parameter cannot be used in non-cluster mode");
-    check(slots.isEmpty(), "SLOTS parameter already specified");
+    refuseIf(!call.redirects(), "SLOTS parameter cannot be used in non-cluster mode");
+    refuseIf(!slots.isEmpty(), "SLOTS parameter already specified");
     int count = number(call, at, HashSlot.SLOTS, "SLOTS count must be between 1 and 16384");
-    check(at + count < call.size(), "not enough slot numbers provided");
+    refuseIf(at + count >= call.size(), "not enough slot numbers provided");
     for (int i = 1; i <= count; i++) {
       slots.set(
           (int)
               call.in().integer(at + i, 0, HashSlot.SLOTS - 1, "ERR Invalid or out of range slot"));
-      check(slots.cardinality() == i, "duplicate slot number");
+      refuseIf(slots.cardinality() != i, "duplicate slot number");
     }
     return count;
-  }
-
-  private static void check(boolean holds, String error) {
-    if (!holds) {
-      throw new CommandException("ERR " + error);
-    }
   }
 
   void write(ByteWriter out) {

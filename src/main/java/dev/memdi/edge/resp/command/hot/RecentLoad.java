@@ -81,8 +81,8 @@ public final class RecentLoad implements Peers.Service {
   }
 
   public static Plan plan(Call call) {
-    User viewer = call.client().node().user();
-    boolean seesClients = call.client().node().allows("client|list", Need.STATUS);
+    User viewer = call.node().user();
+    boolean seesClients = call.node().allows("client|list", Need.STATUS);
     return HotKeysCommands.afterAsking(
         call,
         new PeerNote(PeerNote.Topic.TOP, 0, 0, Bytes.EMPTY),
@@ -104,12 +104,8 @@ public final class RecentLoad implements Peers.Service {
                       new Traffic(in.takeLong(), in.takeLong(), in.takeLong()))));
     }
     return Reply.array(
-        Reply.array(
-            keys.highest(ROWS).stream().map(it -> row(it.getKey(), it.getValue())).toList()),
-        Reply.array(
-            heaviest(clients.stream().filter(_ -> seesClients)).stream()
-                .map(RecentLoad::row)
-                .toList()));
+        Reply.arrayOf(keys.highest(ROWS), it -> row(it.getKey(), it.getValue())),
+        Reply.arrayOf(seesClients ? heaviest(clients) : List.of(), RecentLoad::row));
   }
 
   private static Reply row(SampledKey key, long inThousandSeconds) {
@@ -126,8 +122,8 @@ public final class RecentLoad implements Peers.Service {
     return Reply.array(Stream.concat(client.labels.stream().map(Reply::bulk), rates).toList());
   }
 
-  private static List<Heavy> heaviest(Stream<Heavy> clients) {
-    return clients
+  private static List<Heavy> heaviest(List<Heavy> clients) {
+    return clients.stream()
         .sorted(Comparator.comparingLong(it -> -it.rates.in - it.rates.out))
         .limit(ROWS)
         .toList();
@@ -164,24 +160,19 @@ public final class RecentLoad implements Peers.Service {
             .map(it -> Map.entry(it.getKey(), 1_000_000 * it.getValue() / millis)),
         out);
     List<Heavy> clients = new ArrayList<>();
+    String node = backend.shared().self().name();
     for (Client client : backend.clients().open()) {
       Traffic rates =
           Traffic.of(client).since(interval.totals.getOrDefault(client.id(), Traffic.NONE), millis);
       if (rates.in + rates.out > 0 && !client.stats().command().equals("memdi|top")) {
+        String id = Long.toString(client.id());
         String name = WireRequest.shortened(Bytes.utf8(client.name()));
-        clients.add(
-            new Heavy(
-                List.of(
-                    Long.toString(client.id()),
-                    backend.shared().self().name(),
-                    client.address(),
-                    name,
-                    client.node().user().redisName()),
-                rates));
+        String user = client.node().user().redisName();
+        clients.add(new Heavy(List.of(id, node, client.address(), name, user), rates));
       }
     }
     out.putList(
-        heaviest(clients.stream()),
+        heaviest(clients),
         client -> {
           out.putList(client.labels, out::putText);
           LongStream.of(client.rates.commands, client.rates.in, client.rates.out)

@@ -75,9 +75,8 @@ public final class MemdiCommands {
     }
     GuardedRouter router =
         call.size() == 3
-            ? call.client().router()
-            : call.client()
-                .node()
+            ? call.router()
+            : call.node()
                 .router(call.text(3))
                 .orElseThrow(() -> new CommandException(Refusal.Invalid.noKeyspace(call.text(3))));
     Keyspace keyspace = router.keyspace();
@@ -85,7 +84,6 @@ public final class MemdiCommands {
     Plan answer =
         new Plan.Later(whenDone ->
             call.backend()
-                .shared()
                 .topology()
                 .slotMap(keyspace, call.client().local())
                 .thenAccept(
@@ -124,7 +122,7 @@ public final class MemdiCommands {
         map.ranges().stream()
             .map(range -> hasStarted && range.known() ? range.leader().name() : "")
             .toList(),
-        call.client().node().offerSession(call.backend().shared().sessions()),
+        call.node().offerSession(call.backend().shared().sessions()),
         keyspace.isLeaderless(),
         Optional.of(
             new ClusterMap.Storage(
@@ -173,7 +171,7 @@ public final class MemdiCommands {
   }
 
   private static Plan whenUsersAreKnown(Call call, Supplier<Plan> rest) {
-    return call.client().node().user().isWaiting()
+    return call.node().user().isWaiting()
         ? new Plan.Awaited(() -> call.backend().access().afterWaiting().thenApply(_ -> rest))
         : rest.get();
   }

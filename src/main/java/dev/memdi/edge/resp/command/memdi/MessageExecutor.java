@@ -3,6 +3,7 @@ package dev.memdi.edge.resp.command.memdi;
 import dev.memdi.admin.QuorumRead;
 import dev.memdi.api.Changes;
 import dev.memdi.api.CommandCall;
+import dev.memdi.api.Copies;
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
@@ -31,6 +32,7 @@ import dev.memdi.client.protocol.QuorumReadRequest;
 import dev.memdi.client.protocol.UnknownSession;
 import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.client.PacedRequests;
 import dev.memdi.edge.resp.client.PushedAnswers;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.routing.ClusterLimits;
@@ -117,12 +119,8 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
                 ? new Request(operation, asked.ack(), asked.consistency(), asked.timeout())
                     .with(asked.patience())
                 : asked.of(operation));
-    answers()
-        .requests()
-        .add(
-            OVERHEAD + messageBytes,
-            operation instanceof Operation.Write write ? write : null,
-            () -> start(message, request, router));
+    Operation.Write write = operation instanceof Operation.Write it ? it : null;
+    requests().add(OVERHEAD + messageBytes, write, () -> start(message, request, router));
   }
 
   private void start(ClientRequest message, Request request, GuardedRouter router) {
@@ -136,10 +134,10 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
             && all.steps().stream().anyMatch(MessageExecutor::mayCopyData);
     List<Key> guarded = mayWait ? operation.keys() : List.of();
     long reserved = answers().begin(OVERHEAD + messageBytes, mayBeLarge);
-    answers().requests().guard(guarded);
+    requests().guard(guarded);
     Consumer<Outcome> whenDone =
         outcome -> {
-          answers().requests().release(guarded);
+          requests().release(guarded);
           answers().countRequest(-(OVERHEAD + messageBytes));
           tally.answered(operation, outcome, router.hasLeaders());
           backend.statistics().node().sampling().offer(router, operation, outcome, tally);
@@ -192,22 +190,16 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
       return;
     }
     QuorumRead read = new QuorumRead(message.key(), message.all(), message.timeout());
-    answers()
-        .requests()
+    requests()
         .add(() -> {
           long reserved = answers().begin(OVERHEAD + message.key().bytes().length(), true);
-          backend
-              .shared()
-              .topology()
-              .readQuorum(
-                  read,
-                  router,
-                  replicas -> {
-                    NodeAnswer answer =
-                        new QuorumReadAnswer(
-                            message.sequence(), isMoved(message, router), replicas);
-                    answers().end(reserved, true, answer);
-                  });
+          Consumer<Copies> whenRead =
+              replicas -> {
+                var answer =
+                    new QuorumReadAnswer(message.sequence(), isMoved(message, router), replicas);
+                answers().end(reserved, true, answer);
+              };
+          backend.topology().readQuorum(read, router, whenRead);
         });
   }
 
@@ -218,8 +210,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
       refuse(message, refusal.get());
       return;
     }
-    answers()
-        .requests()
+    requests()
         .add(() -> {
           long reserved = answers().begin(OPEN_POLL + poll.prefix().length(), false);
           answers().waive();
@@ -279,7 +270,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
     if (message instanceof ClientRequest || message instanceof NumberedRequest) {
       answerAtOnce(answer);
     } else {
-      answers().requests().add(() -> answerAtOnce(answer));
+      requests().add(() -> answerAtOnce(answer));
     }
   }
 
@@ -306,6 +297,10 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
       case QuorumReadRequest read -> HashSlot.shardOf(HashSlot.of(read.key()), shards);
       default -> message.shard();
     };
+  }
+
+  private PacedRequests requests() {
+    return answers().requests();
   }
 
   private PushedAnswers answers() {

@@ -22,7 +22,7 @@ final class CursorCommands {
   private CursorCommands() {}
 
   static String owner(Call call) {
-    return call.router().keyspace().name() + "/" + call.client().node().user().name();
+    return call.router().keyspace().name() + "/" + call.node().user().name();
   }
 
   static CompletableFuture<ReplyValue> read(Call call) {
@@ -55,16 +55,14 @@ final class CursorCommands {
       AggregateCursor.Unread from,
       int count) {
     int rows = count > 0 ? count : cursor.paging().count();
+    AggregateCursors cursors = call.backend().shared().aggregateCursors();
     return CompletableFuture.completedFuture(from.arguments())
         .thenCompose(arguments ->
             new AggregateCommand(call, call.argument(2), arguments)
                 .resume(index, id, cursor, from.bookmark(), rows))
         .whenComplete((_, failure) -> {
           if (failure != null) {
-            call.backend()
-                .shared()
-                .aggregateCursors()
-                .open(id, cursor, AggregateCommand.maxBytes(call));
+            cursors.open(id, cursor, AggregateCommand.maxBytes(call));
           }
         });
   }
@@ -80,14 +78,13 @@ final class CursorCommands {
     long id = call.integer(3);
     String owner = owner(call);
     Executor worker = call.backend().worker();
+    AggregateCursors cursors = call.backend().shared().aggregateCursors();
     return SearchCommands.reads(call, QueryOptions.DEFAULT_TIMEOUT)
         .info(call.argument(2))
         .thenComposeAsync(
             info -> {
               StoredIndex index = StoredIndex.decode(info.definition());
-              return call.backend()
-                  .shared()
-                  .aggregateCursors()
+              return cursors
                   .take(id, owner, index.identity(), count)
                   .thenComposeAsync(
                       cursor -> use.of(index, id, cursor.orElseThrow(() -> notFound(id, count))),

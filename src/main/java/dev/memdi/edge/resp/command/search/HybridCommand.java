@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 
 /** {@code FT.HYBRID}: runs a text search and a vector search, and aggregates their fused hits. */
 final class HybridCommand {
@@ -62,23 +63,19 @@ final class HybridCommand {
             budget,
             new SplittableRandom(call.seed()));
     IndexRequest.Content content = aggregation.content();
+    BiFunction<Hits, Hits, ReplyValue> reply =
+        (byText, byVector) -> {
+          List<Hit> fused =
+              plan.fusion().fuse(byText.hits(), byVector.hits(), knn.field().vector().metric());
+          aggregation.add(fused);
+          return reply(aggregation.finish(fused.size()));
+        };
+    // not at once, since both have one place in the queue for memory
     return search(
             plan.textQuery(), new IndexRequest.Content(true, content.whole(), content.fields()))
-        .thenCompose(
-            byText -> // not at once, since both have one place in the queue for memory
+        .thenCompose(byText ->
             search(plan.vectorQuery(), content)
-                    .thenApplyAsync(
-                        byVector -> {
-                          List<Hit> fused =
-                              plan.fusion()
-                                  .fuse(
-                                      byText.hits(),
-                                      byVector.hits(),
-                                      knn.field().vector().metric());
-                          aggregation.add(fused);
-                          return reply(aggregation.finish(fused.size()));
-                        },
-                        call.backend().worker()))
+                .thenApplyAsync(byVector -> reply.apply(byText, byVector), call.backend().worker()))
         .whenComplete((_, _) -> budget.releaseAll());
   }
 

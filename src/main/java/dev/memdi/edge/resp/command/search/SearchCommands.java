@@ -144,7 +144,7 @@ public final class SearchCommands {
     if (creates) {
       IndexFactory.requireLucene();
     }
-    return creates && call.client().router().checks().changeable().isAll()
+    return creates && call.router().checks().changeable().isAll()
         ? IndexChanges.create(call.words(), submit)
         : IndexChanges.run(call.words(), submit);
   }
@@ -166,7 +166,7 @@ public final class SearchCommands {
                         delay.toNanos(), TimeUnit.NANOSECONDS, backend.worker())
                     .execute(task),
             GatherRules.SOUND);
-    return call.client().router().indexReads(call.command().name(), options);
+    return call.router().indexReads(call.command().name(), options);
   }
 
   private static CompletableFuture<ReplyValue> search(Call call) {

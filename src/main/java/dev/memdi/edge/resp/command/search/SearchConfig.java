@@ -37,10 +37,8 @@ final class SearchConfig {
         }
       });
       return call.client().version() == 2
-          ? Reply.array(
-              found.entrySet().stream()
-                  .map(it -> Reply.array(List.of(Reply.bulk(it.getKey()), it.getValue())))
-                  .toList())
+          ? Reply.arrayOf(
+              found.entrySet(), it -> Reply.array(Reply.bulk(it.getKey()), it.getValue()))
           : Reply.map(found);
     });
   }
@@ -55,7 +53,7 @@ final class SearchConfig {
               + ": FT.CONFIG GET * lists those of memdi");
     }
     if (row.scope() != SettingRow.Scope.NO_EFFECT) { // it changes the results of all keyspaces
-      call.client().node().check("config|set", Need.OPERATE);
+      call.node().check("config|set", Need.OPERATE);
     }
     List<Bytes> words =
         List.of(call.argument(0), call.argument(1), Bytes.utf8(row.name()), call.argument(3));

@@ -32,7 +32,6 @@ import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.routing.Administration.Verdict;
 import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -75,7 +74,7 @@ public final class AclCommands {
   }
 
   private static Plan whoAmI(Call call) {
-    return Plan.now(Reply.bulk(call.client().node().user().redisName()));
+    return Plan.now(Reply.bulk(call.node().user().redisName()));
   }
 
   private static Plan list(Call call) {
@@ -83,35 +82,31 @@ public final class AclCommands {
   }
 
   private static Plan eachUser(Call call, Function<User, String> line) {
-    return Plan.now(Reply.array(users(call).stream().map(line).map(Reply::bulk).toList()));
+    return Plan.now(Reply.arrayOf(users(call), line.andThen(Reply::bulk)));
   }
 
   private static Plan setUser(Call call) {
-    String name = call.text(2);
     List<String> rules = RuleWords.withoutPasswords(call.words().subList(3, call.size()));
-    check(call, name, rules); // before EXEC writes
-    return new Plan.Later(whenDone -> change(call, name, rules, whenDone));
+    return change(call, call.text(2), rules);
   }
 
-  static void check(Call call, String name, List<String> rules) {
+  static Plan change(Call call, String name, List<String> rules) {
     try {
-      var _ = call.backend().access().check(name, rules);
+      var _ = call.backend().access().check(name, rules); // before EXEC writes
     } catch (IllegalArgumentException e) {
       throw wrongRules(e.getMessage());
     }
+    return new Plan.Later(whenDone ->
+        new ClusterChange(call, new ChangeUser(name, rules, ChangeUser.Expected.ANY))
+            .run(verdict ->
+                whenDone.accept(
+                    verdict instanceof Verdict.Impossible(String why)
+                        ? Reply.error(wrongRules(why).line())
+                        : Reply.OK)));
   }
 
   private static CommandException wrongRules(@Nullable String why) {
     return CommandException.own("Error in ACL SETUSER: " + why);
-  }
-
-  static void change(Call call, String name, List<String> rules, Consumer<Reply> whenDone) {
-    new ClusterChange(call, new ChangeUser(name, rules, ChangeUser.Expected.ANY))
-        .run(verdict ->
-            whenDone.accept(
-                verdict instanceof Verdict.Impossible(String why)
-                    ? Reply.error(wrongRules(why).line())
-                    : Reply.OK));
   }
 
   private static Plan deleteUsers(Call call) {
@@ -159,7 +154,7 @@ public final class AclCommands {
     Access access = call.backend().access();
     List<User> users = new ArrayList<>(access.users());
     if (users.stream().noneMatch(user -> user.name().equals(UserRules.DEFAULT))) {
-      users.add(access.anonymous(call.client().node().caller().origin()).user());
+      users.add(access.anonymous(call.node().caller().origin()).user());
     }
     users.sort(Comparator.comparing(User::redisName));
     return users;
@@ -192,7 +187,7 @@ public final class AclCommands {
     AclRules rules = rules(call, user.get());
     Map<String, Reply> about = new LinkedHashMap<>();
     about.put("flags", Reply.set(rules.flags().stream().map(Reply::bulk).toList()));
-    about.put("passwords", Reply.array(rules.rules().hashes().stream().map(Reply::bulk).toList()));
+    about.put("passwords", Reply.arrayOf(rules.rules().hashes(), Reply::bulk));
     about.put("commands", Reply.bulk(rules.commands()));
     about.put("keys", Reply.bulk(rules.keys()));
     about.put("channels", Reply.bulk(rules.channels()));
@@ -249,18 +244,12 @@ public final class AclCommands {
   private static Plan categories(Call call) {
     call.checkAtMostOneArgument();
     if (call.size() == 2) {
-      return Plan.now(
-          Reply.array(
-              Arrays.stream(Category.values())
-                  .map(category -> Reply.bulk(category.text()))
-                  .toList()));
+      return Plan.now(Reply.arrayOf(List.of(Category.values()), it -> Reply.bulk(it.text())));
     }
     Category wanted =
         Category.named(Arguments.latin1(call.argument(2)))
-            .orElseThrow(() ->
-                new CommandException(
-                    "ERR Unknown category '%s'"
-                        .formatted(WireRequest.shortened(call.argument(2)))));
+            .orElseThrow(
+                () -> new CommandException("ERR Unknown category '%s'".formatted(shown(call, 2))));
     return Plan.now(CommandCommands.names(call, command -> command.isIn(wanted)));
   }
 
@@ -366,7 +355,7 @@ public final class AclCommands {
     }
 
     String explain(Call call, CommandException denial) {
-      User user = call.client().node().user();
+      User user = call.node().user();
       CommandPermissions commands = user.grants().commands();
       Command command = call.command();
       if (!commands.areStated()) {

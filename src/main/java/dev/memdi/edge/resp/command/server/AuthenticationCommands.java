@@ -172,7 +172,7 @@ public final class AuthenticationCommands {
   }
 
   private static Reply helloReply(Call call, int version, String name) {
-    if (!call.client().node().meets(Need.USER) && !call.backend().sentinels().isOpen()) {
+    if (!call.node().meets(Need.USER) && !call.backend().sentinels().isOpen()) {
       throw new CommandException(
           "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO"
               + " <proto> AUTH <user> <pass> option can be used to authenticate the client and"

@@ -3,6 +3,7 @@ package dev.memdi.edge.resp.command.server;
 import static dev.memdi.edge.resp.command.CommandRow.help;
 import static dev.memdi.edge.resp.command.CommandRow.parent;
 import static dev.memdi.edge.resp.command.CommandRow.server;
+import static dev.memdi.edge.resp.plan.Errors.refuseIf;
 
 import dev.memdi.access.Need;
 import dev.memdi.api.Ack;
@@ -78,15 +79,11 @@ public final class ClientCommands {
     if (!mode.equals("ALL") && !mode.equals("WRITE")) {
       throw new CommandException("ERR CLIENT PAUSE mode must be WRITE or ALL");
     }
-    long millis =
-        Numbers.integer(call.argument(2))
-            .orElseThrow(
-                () -> new CommandException("ERR timeout is not an integer or out of range"));
-    if (millis < 0) {
-      throw new CommandException("ERR timeout is negative");
-    } else if (millis > Long.MAX_VALUE - call.backend().clock().epochMillis()) {
-      throw new CommandException("ERR timeout is out of range");
-    } else if (call.router().keyspace().isLeaderless()) {
+    String notAnInteger = "ERR timeout is not an integer or out of range";
+    long millis = call.in().integer(2, Long.MIN_VALUE, Long.MAX_VALUE, notAnInteger);
+    refuseIf(millis < 0, "timeout is negative");
+    refuseIf(millis > Long.MAX_VALUE - call.epochMillis(), "timeout is out of range");
+    if (call.router().keyspace().isLeaderless()) {
       throw new CommandException(Refusal.Invalid.needsLeader("CLIENT PAUSE"));
     }
     return change(call, new AdminCommand.PauseClients(millis, mode.equals("ALL")));
@@ -147,32 +144,24 @@ public final class ClientCommands {
     return Plan.ok(() -> call.client().setName(name));
   }
 
+  static String checkedName(Bytes argument, boolean anonymous) {
+    return checked(argument, anonymous, "the client's name", "Client names");
+  }
+
   /** {@code CLIENT LIST} and the slow log repeat names, so these are short. */
-  private static void checkLength(String what, Bytes name, boolean anonymous) {
+  private static String checked(Bytes name, boolean anonymous, String ifLong, String ifSpecial) {
     int limit = anonymous ? MAX_ANONYMOUS_NAME : MAX_NAME;
     if (name.length() > limit) {
       throw new CommandException(
           "ERR %s of %d bytes is over the limit of %d: choose a shorter one"
-              .formatted(what, name.length(), limit));
+              .formatted(ifLong, name.length(), limit));
     }
-  }
-
-  static String checkedName(Bytes argument, boolean anonymous) {
-    checkLength("the client's name", argument, anonymous);
-    if (!isPlain(argument)) {
+    String text = Arguments.latin1(name);
+    if (text.chars().anyMatch(letter -> letter < '!' || letter > '~')) {
       throw new CommandException(
-          "ERR Client names cannot contain spaces, newlines or special characters.");
+          "ERR " + ifSpecial + " cannot contain spaces, newlines or special characters.");
     }
-    return Arguments.latin1(argument);
-  }
-
-  private static boolean isPlain(Bytes argument) {
-    for (int i = 0; i < argument.length(); i++) {
-      if (argument.at(i) < '!' || argument.at(i) > '~') {
-        return false;
-      }
-    }
-    return true;
+    return text;
   }
 
   private static Plan setInfo(Call call) {
@@ -183,14 +172,9 @@ public final class ClientCommands {
           case "LIB-VER" -> call.client().stats()::setLibraryVersion;
           default -> throw new CommandException("ERR Unrecognized option '" + call.text(2) + "'");
         };
-    checkLength(
-        option.toLowerCase(Locale.ROOT), call.argument(3), call.client().memory().isAnonymous());
-    if (!isPlain(call.argument(3))) {
-      throw new CommandException(
-          "ERR %s cannot contain spaces, newlines or special characters."
-              .formatted(option.toLowerCase(Locale.ROOT)));
-    }
-    return Plan.ok(() -> setter.accept(Arguments.latin1(call.argument(3))));
+    String what = option.toLowerCase(Locale.ROOT);
+    String value = checked(call.argument(3), call.client().memory().isAnonymous(), what, what);
+    return Plan.ok(() -> setter.accept(value));
   }
 
   private static Plan onOrOff(Call call, ClientFlag flag) {
@@ -218,7 +202,7 @@ public final class ClientCommands {
       return new Plan.Now(() -> Reply.bulk(lower(call.client().ack())));
     }
     Ack ack = choice(call, Ack.values());
-    Keyspace keyspace = call.client().router().keyspace();
+    Keyspace keyspace = call.router().keyspace();
     CommandException.throwIf(keyspace.refuseMode(ack));
     if (!keyspace.isLeaderless() && !keyspace.durability().gives(ack)) {
       throw new CommandException(
@@ -235,13 +219,13 @@ public final class ClientCommands {
       return new Plan.Now(() -> Reply.bulk(lower(call.client().read())));
     }
     Consistency read = choice(call, Consistency.values());
-    CommandException.throwIf(call.client().router().keyspace().refuseMode(read));
+    CommandException.throwIf(call.router().keyspace().refuseMode(read));
     return Plan.ok(() -> call.client().setRead(read));
   }
 
   private static Plan keyspace(Call call) {
     if (call.size() == 2) {
-      return new Plan.Now(() -> Reply.bulk(call.client().router().keyspace().name()));
+      return new Plan.Now(() -> Reply.bulk(call.router().keyspace().name()));
     }
     if (call.size() > 3) {
       throw CommandException.syntax();
@@ -253,8 +237,7 @@ public final class ClientCommands {
       throw new CommandException("ERR CLIENT KEYSPACE is not allowed while tracking is on");
     }
     GuardedRouter router =
-        call.client()
-            .node()
+        call.node()
             .router(call.text(2))
             .orElseThrow(
                 () -> new CommandException("ERR there is no keyspace '" + call.text(2) + "'"));

@@ -39,10 +39,6 @@ final class ClientList {
     return new Plan.Now(() -> Reply.verbatim(line(call.client(), call.backend())));
   }
 
-  private static String line(Client client, RespBackend backend) {
-    return fields(client, backend.clock().epochMillis()) + "\n";
-  }
-
   static Plan list(Call call) {
     var _ = filter(call.words());
     long limit = call.backend().live().limits().message();
@@ -134,7 +130,8 @@ final class ClientList {
    * not apply to memdi are 0. The totals are plain fields of the connection's thread, so that they
    * cost it nothing, and may be a moment old.
    */
-  private static String fields(Client client, long now) {
+  private static String line(Client client, RespBackend backend) {
+    long now = backend.clock().epochMillis();
     ClientStats stats = client.stats();
     ConnectionActivity connection = stats.connection();
     long unparsed = connection.inbox().unparsed();
@@ -178,7 +175,7 @@ final class ClientList {
             Map.entry("tls", connection.usesTls() ? 1 : 0),
             Map.entry("keyspace", client.router().keyspace().name()))
         .map(field -> field.getKey() + "=" + field.getValue())
-        .collect(Collectors.joining(" "));
+        .collect(Collectors.joining(" ", "", "\n"));
   }
 
   private static String flags(Client client) {

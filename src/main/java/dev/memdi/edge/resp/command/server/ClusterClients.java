@@ -46,22 +46,19 @@ public final class ClusterClients {
 
   /** Answers the questions of other nodes from now on. */
   public static void serve(RespBackend backend) {
-    backend
-        .clients()
-        .peers()
-        .serve(
-            PeerNote.Topic.CLIENTS,
-            (_, note) -> {
-              ByteReader in = new ByteReader(note.body());
-              List<Bytes> arguments = in.takeList("words", in::takeBytes);
-              return answer(QUESTIONS.get(note.kind()), arguments, 0, note.number(), backend);
-            });
+    Peers.Service service =
+        (_, note) -> {
+          ByteReader in = new ByteReader(note.body());
+          List<Bytes> arguments = in.takeList("words", in::takeBytes);
+          return answer(QUESTIONS.get(note.kind()), arguments, 0, note.number(), backend);
+        };
+    backend.clients().peers().serve(PeerNote.Topic.CLIENTS, service);
   }
 
   /** The plan of a command whose reply is made of the answers of all nodes. */
   static Plan.Later plan(Call call, Question question, Function<List<Bytes>, Reply> reply) {
     return new Plan.Later(
-        whenDone -> ask(call, question, answers -> whenDone.accept(reply.apply(answers))));
+        whenDone -> ask(call, question, call.words(), all -> whenDone.accept(reply.apply(all))));
   }
 
   /** Like {@link #plan}, but the reply is an error unless every running node has answered. */
@@ -106,6 +103,7 @@ public final class ClusterClients {
     ask(
         call,
         Question.CENSUS,
+        call.words(),
         answers -> {
           Map<String, Long> fields = new LinkedHashMap<>();
           for (Bytes answer : answers) {
@@ -122,10 +120,6 @@ public final class ClusterClients {
   static void announcePause(Call call, Runnable whenDone) {
     Bytes keyspace = Bytes.utf8(call.router().keyspace().name());
     ask(call, Question.PAUSED, List.of(keyspace), _ -> whenDone.run());
-  }
-
-  private static void ask(Call call, Question question, Consumer<List<Bytes>> whenDone) {
-    ask(call, question, call.words(), whenDone);
   }
 
   private static void ask(

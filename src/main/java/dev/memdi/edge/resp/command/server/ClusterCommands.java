@@ -47,14 +47,8 @@ public final class ClusterCommands {
             stale("cluster|countkeysinslot", 3, SlotKeys::count).needs(Need.OPERATE).noMulti(),
             stale("cluster|getkeysinslot", 4, SlotKeys::list).needs(Need.OPERATE).noMulti(),
             help("cluster"),
-            server("readonly", 1, ClusterCommands::readOnly)
-                .fast()
-                .alone()
-                .also(Category.CONNECTION),
-            server("readwrite", 1, ClusterCommands::readWrite)
-                .fast()
-                .alone()
-                .also(Category.CONNECTION))
+            connection("readonly", ClusterCommands::readOnly),
+            connection("readwrite", call -> Plan.ok(call.client()::readAtLeaders)))
         .map(row -> row.checkedBy(ClusterCommands::requireSupport))
         .toList();
   }
@@ -70,6 +64,10 @@ public final class ClusterCommands {
     return plain(name, arity, action).flags(Flag.STALE);
   }
 
+  private static CommandRow connection(String name, Command.Action action) {
+    return server(name, 1, action).fast().alone().also(Category.CONNECTION);
+  }
+
   private static Plan myId(Call call) {
     return Plan.now(Reply.bulk(RedisNode.id(call.backend().shared().self().name())));
   }
@@ -80,7 +78,7 @@ public final class ClusterCommands {
 
   private static Plan later(Call call, Function<SlotMap, Reply> reply) {
     Client client = call.client();
-    Topology topology = call.backend().shared().topology();
+    Topology topology = call.backend().topology();
     return new Plan.Later(whenDone ->
         topology
             .slotMap(client.router().keyspace(), client.local())
@@ -153,10 +151,6 @@ public final class ClusterCommands {
     return redirection.isOn()
         ? Plan.ok(() -> call.client().readLocally(redirection::isLedElsewhere))
         : Plan.now(Reply.OK);
-  }
-
-  private static Plan readWrite(Call call) {
-    return Plan.ok(() -> call.client().readAtLeaders());
   }
 
   /**

@@ -16,7 +16,6 @@ import dev.memdi.edge.resp.dispatch.CommandTable;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -49,11 +48,7 @@ public final class CommandCommands {
 
   private static Plan everything(Call call) {
     CommandTable commands = call.backend().commands();
-    return Plan.now(Reply.array(describe(commands.topLevel(), commands)));
-  }
-
-  private static List<Reply> describe(Collection<Command> chosen, CommandTable commands) {
-    return chosen.stream().map(command -> describe(command, commands)).toList();
+    return Plan.now(Reply.arrayOf(commands.topLevel(), command -> describe(command, commands)));
   }
 
   private static Reply describe(Command command, CommandTable commands) {
@@ -70,7 +65,7 @@ public final class CommandCommands {
         Reply.set(categories),
         Reply.array(), // tips
         Reply.array(), // key specifications: clients use the numbers above, or GETKEYS
-        Reply.array(describe(commands.subcommands(command), commands)));
+        Reply.arrayOf(commands.subcommands(command), sub -> describe(sub, commands)));
   }
 
   private static Plan info(Call call) {
@@ -157,24 +152,23 @@ public final class CommandCommands {
 
   private static Plan getKeys(Call call, boolean withFlags) {
     List<Bytes> arguments = call.words().subList(2, call.size());
-    Optional<Command> command = call.backend().commands().find(arguments);
-    if (command.isEmpty()) {
-      throw new CommandException("ERR Invalid command specified");
-    }
-    KeySpec keys = command.get().keys();
+    Optional<Command> named = call.backend().commands().find(arguments);
+    Command command =
+        named.orElseThrow(() -> new CommandException("ERR Invalid command specified"));
+    KeySpec keys = command.keys();
     if ((keys.first() == 0 && !keys.isMovable())
-        || command.get().isIn(Category.PUBSUB)) { // channels are not keys
+        || command.isIn(Category.PUBSUB)) { // channels are not keys
       throw new CommandException("ERR The command has no key arguments");
     }
-    if (!command.get().takes(arguments.size())) {
+    if (!command.takes(arguments.size())) {
       throw new CommandException("ERR Invalid number of arguments specified for command");
     }
     List<Reply> found = new ArrayList<>();
     for (KeySpec.Use use : keys.find(arguments)) {
       Reply key = Reply.bulk(arguments.get(use.position()));
-      found.add(withFlags ? Reply.array(key, flags(command.get(), use)) : key);
+      found.add(withFlags ? Reply.array(key, flags(command, use)) : key);
     }
-    if (found.isEmpty() && !command.get().has(Command.Flag.NO_MANDATORY_KEYS)) {
+    if (found.isEmpty() && !command.has(Command.Flag.NO_MANDATORY_KEYS)) {
       throw new CommandException("ERR Invalid arguments specified for command");
     }
     return Plan.now(Reply.array(found));

@@ -68,16 +68,15 @@ public final class ConfigCommands {
   private static String value(Call call, SettingRow row) {
     RespBackend backend = call.backend();
     return switch (row.name()) {
-      case "appendonly" -> call.client().router().keyspace().isOnDisk() ? "yes" : "no";
+      case "appendonly" -> call.router().keyspace().isOnDisk() ? "yes" : "no";
       case "appendfsync" ->
-          switch (call.client().router().keyspace().durability()) {
+          switch (call.router().keyspace().durability()) {
             case SYNC -> "always";
             case ASYNC -> "everysec";
             case MEMORY -> "no";
           };
       case "proto-max-bulk-len" -> Integer.toString(backend.live().limits().value());
-      case "redeliver" ->
-          backend.live().redelivers(call.client().router().keyspace()) ? "yes" : "no";
+      case "redeliver" -> backend.live().redelivers(call.router().keyspace()) ? "yes" : "no";
       case MemoryParameters.LIMIT -> Long.toString(MemoryParameters.limit(call));
       case MemoryParameters.POLICY -> MemoryParameters.policy(call).text();
       case EVENTS -> backend.shared().events().classes().text();
@@ -92,7 +91,7 @@ public final class ConfigCommands {
     }
     return new Plan.Now(() -> {
       Map<String, Reply> found = new TreeMap<>();
-      GuardedNode node = call.client().node();
+      GuardedNode node = call.node();
       boolean all = node.meets(Need.STATUS) || node.user().grants().commands().areStated();
       for (SettingRow row : SettingTable.ROWS) {
         for (String name : row.names()) {
@@ -180,14 +179,13 @@ public final class ConfigCommands {
    * it.
    */
   private static Plan requirePassword(Call call) {
-    call.client().node().check("acl|setuser", Need.MANAGE);
+    call.node().check("acl|setuser", Need.MANAGE);
     List<String> rules =
         call.argument(3).isEmpty()
             ? List.of("nopass")
             : List.of(
                 "resetpass", UserRules.withoutPassword(Bytes.utf8(">").concat(call.argument(3))));
-    AclCommands.check(call, UserRules.DEFAULT, rules);
-    return new Plan.Later(whenDone -> AclCommands.change(call, UserRules.DEFAULT, rules, whenDone));
+    return AclCommands.change(call, UserRules.DEFAULT, rules);
   }
 
   /**
@@ -225,7 +223,7 @@ public final class ConfigCommands {
       }
       String present = name.equals(SettingTable.BUFFER_LIMIT) ? value(call, row) + " " : "";
       String value = row.parser().apply(present + all.getOrDefault(name, ""));
-      boolean isLeaderless = call.client().router().keyspace().isLeaderless();
+      boolean isLeaderless = call.router().keyspace().isLeaderless();
       if (name.equals(MIN_REPLICAS) && isLeaderless && !value.equals("0")) {
         throw refused(name, "it needs a keyspace with leaders; choose an ack instead");
       }
@@ -243,7 +241,7 @@ public final class ConfigCommands {
     if (!ofKeyspace && isInForce.getAsBoolean()) {
       return Optional.empty();
     }
-    String keyspace = call.client().router().keyspace().name();
+    String keyspace = call.router().keyspace().name();
     AdminCommand command = row.change(keyspace, value, call.backend().settings());
     return Optional.of(new Change(row.name(), 0, command, isInForce));
   }

@@ -19,7 +19,6 @@ import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.routing.Latencies;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -86,10 +85,7 @@ public final class LatencyCommands {
                   Reply.integer(entry.id()),
                   Reply.integer(entry.second()),
                   Reply.integer(entry.micros()),
-                  Reply.array(
-                      shown.argumentsFor(call.client().node().user()).stream()
-                          .map(Reply::bulk)
-                          .toList()),
+                  Reply.arrayOf(shown.argumentsFor(call.node().user()), Reply::bulk),
                   Reply.bulk(shown.address()),
                   Reply.bulk(shown.clientName()));
             })
@@ -102,26 +98,22 @@ public final class LatencyCommands {
   }
 
   private static Reply latest(Call call) {
-    List<Reply> events = new ArrayList<>();
-    slow(call)
-        .spikes()
-        .forEach((event, all) -> {
-          Spike last = all.getLast();
-          events.add(
-              Reply.array(
-                  Reply.bulk(event),
-                  Reply.integer(last.second()),
-                  Reply.integer(last.millis()),
-                  Reply.integer(last.highest())));
+    return Reply.arrayOf(
+        slow(call).spikes().entrySet(),
+        event -> {
+          Spike last = event.getValue().getLast();
+          return Reply.array(
+              Reply.bulk(event.getKey()),
+              Reply.integer(last.second()),
+              Reply.integer(last.millis()),
+              Reply.integer(last.highest()));
         });
-    return Reply.array(events);
   }
 
   private static Reply history(Call call) {
-    return Reply.array(
-        slow(call).spikes().getOrDefault(call.text(2), List.of()).stream()
-            .map(spike -> Reply.array(Reply.integer(spike.second()), Reply.integer(spike.millis())))
-            .toList());
+    return Reply.arrayOf(
+        slow(call).spikes().getOrDefault(call.text(2), List.of()),
+        spike -> Reply.array(Reply.integer(spike.second()), Reply.integer(spike.millis())));
   }
 
   /** A bar for each spike, the newest last. */

@@ -10,10 +10,7 @@ import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.routing.Administration.Verdict;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -25,8 +22,7 @@ final class MemoryParameters {
   static final String LIMIT = "maxmemory";
   static final String POLICY = "maxmemory-policy";
 
-  private static final Executor LATER =
-      CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS, Thread::startVirtualThread);
+  private static final int PAUSE_MILLIS = 5;
   private static final int MAX_POLLS = 400;
 
   /** A change of the catalog, its place in the order, and the test whether it is in force here. */
@@ -39,28 +35,22 @@ final class MemoryParameters {
         return;
       }
       AuditedCommand.startsChange(call);
-      CompletionStage<Verdict> answer = call.client().node().administration().execute(command);
+      CompletionStage<Verdict> answer = call.node().administration().execute(command);
       var _ =
           answer.whenComplete((verdict, _) -> {
             switch (verdict) {
               case null ->
                   whenFailed.accept(AuditedCommand.NOT_CONFIRMED + ": check it with CONFIG GET");
-              case Verdict.Accepted _ -> await(MAX_POLLS, whenFailed, next);
+              case Verdict.Accepted _ -> await(whenFailed, next);
               case Verdict.NotFound(String why) -> whenFailed.accept(why);
               case Verdict.Impossible(String why) -> whenFailed.accept(why);
             }
           });
     }
 
-    private void await(int polls, Consumer<String> whenFailed, Runnable next) {
-      if (isInForce.getAsBoolean()) {
-        next.run();
-      } else if (polls == 0) {
-        whenFailed.accept(
-            "the cluster has the value, but this node does not use it: see memdi settings");
-      } else {
-        LATER.execute(() -> await(polls - 1, whenFailed, next));
-      }
+    private void await(Consumer<String> whenFailed, Runnable next) {
+      String why = "the cluster has the value, but this node does not use it: see memdi settings";
+      ClusterChange.await(isInForce, MAX_POLLS, PAUSE_MILLIS, next, () -> whenFailed.accept(why));
     }
   }
 
@@ -101,6 +91,6 @@ final class MemoryParameters {
   }
 
   private static Keyspace keyspace(Call call) {
-    return call.backend().live().keyspace(call.client().router().keyspace());
+    return call.backend().live().keyspace(call.router().keyspace());
   }
 }

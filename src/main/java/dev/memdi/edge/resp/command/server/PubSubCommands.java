@@ -70,7 +70,7 @@ public final class PubSubCommands {
 
   private static Plan publish(Call call, boolean sharded) {
     checkPublish(call); // before a transaction queues it
-    GuardedNode node = call.client().node();
+    GuardedNode node = call.node();
     return new Plan.Now(() -> Reply.integer(send(call, node, sharded)));
   }
 
@@ -89,12 +89,12 @@ public final class PubSubCommands {
         new Step.Script(call.words(), List.of(), call.database(), call.epochMillis(), call.seed()),
         answers ->
             answers.outcome(0).isRefusedAs(RefusalKind.FROZEN)
-                ? ReplyValue.integer(send(call, call.client().node(), sharded))
+                ? ReplyValue.integer(send(call, call.node(), sharded))
                 : answers.replied(0));
   }
 
   private static void checkPublish(Call call) {
-    call.client().node().checkPublish(call.argument(1));
+    call.node().checkPublish(call.argument(1));
     if (call.backend().memory().account().hasLentMemoryForPublishing(call.argument(2).length())) {
       throw new CommandException(MemoryAccount.LENT);
     }
@@ -121,16 +121,14 @@ public final class PubSubCommands {
 
   private static Plan subscribe(Call call, ChannelKind kind) {
     List<Bytes> names = call.words().subList(1, call.size());
-    names.forEach(name -> call.client().node().checkSubscribe(kind, name)); // all or nothing
+    names.forEach(name -> call.node().checkSubscribe(kind, name)); // all or nothing
     return shared(
         call,
         () -> {
           List<Reply> replies = new ArrayList<>();
           for (Bytes name : names) {
             call.backend().subscriptions().subscribe(call.client(), kind, name);
-            replies.add(
-                confirmation(
-                    kind.subscribe(), Reply.bulk(name), call.client().channels().countFor(kind)));
+            replies.add(confirmation(call, kind, kind.subscribe(), Reply.bulk(name)));
           }
           return new Reply.Pushed(replies);
         });
@@ -150,23 +148,21 @@ public final class PubSubCommands {
           List<Reply> replies = new ArrayList<>();
           for (Bytes name : names) {
             call.backend().subscriptions().unsubscribe(call.client(), kind, name);
-            replies.add(
-                confirmation(
-                    kind.unsubscribe(), Reply.bulk(name), call.client().channels().countFor(kind)));
+            replies.add(confirmation(call, kind, kind.unsubscribe(), Reply.bulk(name)));
           }
           if (names.isEmpty()) {
-            replies.add(
-                confirmation(
-                    kind.unsubscribe(), Reply.NULL, call.client().channels().countFor(kind)));
+            replies.add(confirmation(call, kind, kind.unsubscribe(), Reply.NULL));
           }
           return new Reply.Pushed(replies);
         });
   }
 
-  private static Reply confirmation(Bytes argument, Reply name, int subscribed) {
+  /** Has the number of the client's subscriptions at this moment. */
+  static Reply confirmation(Call call, ChannelKind kind, Bytes action, Reply name) {
+    int subscribed = call.client().channels().countFor(kind);
     return out -> {
       out.push(3);
-      out.bulk(argument);
+      out.bulk(action);
       name.write(out);
       out.integer(subscribed);
     };
@@ -177,15 +173,15 @@ public final class PubSubCommands {
     Glob glob = Glob.of(call.size() == 3 ? call.argument(2) : Bytes.utf8("*"));
     return new Plan.Now(() ->
         Reply.array(
-            call.client().node().subscribedNames(kind).stream()
-                .filter(name -> glob.matches(name) && call.client().node().mayReceive(name))
+            call.node().subscribedNames(kind).stream()
+                .filter(name -> glob.matches(name) && call.node().mayReceive(name))
                 .sorted()
                 .map(Reply::bulk)
                 .toList()));
   }
 
   private static Plan subscribers(Call call, ChannelKind kind) {
-    GuardedNode node = call.client().node();
+    GuardedNode node = call.node();
     if (!node.user().grants().areRedisRules()) {
       call.words().subList(2, call.size()).forEach(name -> node.checkSubscribe(kind, name));
     }

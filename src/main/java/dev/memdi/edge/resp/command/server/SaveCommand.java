@@ -1,8 +1,6 @@
 package dev.memdi.edge.resp.command.server;
 
 import dev.memdi.access.Need;
-import dev.memdi.api.Ack;
-import dev.memdi.api.Consistency;
 import dev.memdi.api.Durability;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
@@ -14,6 +12,7 @@ import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
+import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.Command.Flag;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.plan.Plan;
@@ -39,22 +38,19 @@ public final class SaveCommand {
 
   public static List<CommandRow> rows() {
     return List.of(
-        CommandRow.plain("save", 1, call -> save(call, Reply.OK))
-            .admin(Need.OPERATE)
-            .flags(Flag.NO_ASYNC_LOADING, Flag.NO_MULTI)
-            .noMulti(),
-        CommandRow.plain("bgsave", -1, SaveCommand::saveInBackground)
-            .admin(Need.OPERATE)
-            .flags(Flag.NO_ASYNC_LOADING)
-            .noMulti(),
-        CommandRow.plain("bgrewriteaof", 1, call -> new Plan.Later(to -> rewrite(call, to)))
-            .admin(Need.OPERATE)
-            .flags(Flag.NO_ASYNC_LOADING)
-            .noMulti(),
+        operator("save", 1, call -> save(call, Reply.OK)).flags(Flag.NO_MULTI),
+        operator("bgsave", -1, SaveCommand::saveInBackground),
+        operator("bgrewriteaof", 1, call -> new Plan.Later(to -> rewrite(call, to))),
         CommandRow.server("lastsave", 1, SaveCommand::lastSave)
             .fast()
-            .also(Category.ADMIN)
-            .also(Category.DANGEROUS));
+            .also(Category.ADMIN, Category.DANGEROUS));
+  }
+
+  private static CommandRow operator(String name, int arity, Command.Action action) {
+    return CommandRow.plain(name, arity, action)
+        .admin(Need.OPERATE)
+        .flags(Flag.NO_ASYNC_LOADING)
+        .noMulti();
   }
 
   /** Replies only after the save, which takes milliseconds, so that a failure is not hidden. */
@@ -72,8 +68,7 @@ public final class SaveCommand {
   }
 
   private static Plan lastSave(Call call) {
-    return new Plan.Now(
-        () -> Reply.integer(lastSave(call.backend(), call.client().router().keyspace())));
+    return new Plan.Now(() -> Reply.integer(lastSave(call.backend(), call.router().keyspace())));
   }
 
   /**
@@ -87,7 +82,7 @@ public final class SaveCommand {
   }
 
   private static Plan save(Call call, Reply reply) {
-    Keyspace keyspace = call.client().router().keyspace();
+    Keyspace keyspace = call.router().keyspace();
     CommandException.throwIf(keyspace.refuseLeadersWork("this command"));
     if (keyspace.durability() != Durability.SYNC) {
       throw new CommandException(
@@ -97,17 +92,14 @@ public final class SaveCommand {
     if (!HAS_WARNED.getAndSet(true)) { // a script for Redis may now copy an old dump.rdb
       LOG.warn("{} writes no file: for a file, run memdi backup or memdi export", call.option(0));
     }
-    return commitFrom(0, call.client().router().pinned(), call, reply);
+    return commitFrom(0, call.router().pinned(), call, reply);
   }
 
   private static Plan commitFrom(int shard, Router router, Call call, Reply reply) {
     if (shard == router.shards()) {
       return Plan.now(reply);
     }
-    Request request =
-        new Request(
-                NOTHING, Ack.QUORUM, Consistency.LINEARIZABLE, call.client().options().timeout())
-            .patiently();
+    Request request = Router.ownRequest(NOTHING, call.client().options().timeout()).patiently();
     return Plan.<Outcome>after(
         whenDone -> router.submit(shard, request, whenDone),
         outcome ->

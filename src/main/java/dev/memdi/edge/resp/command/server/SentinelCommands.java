@@ -79,8 +79,7 @@ public final class SentinelCommands {
   }
 
   private static Reply describeAll(Call call) {
-    return Reply.array(
-        call.backend().sentinels().names().stream().map(name -> describe(call, name)).toList());
+    return Reply.arrayOf(call.backend().sentinels().names(), name -> describe(call, name));
   }
 
   private static Reply describe(Call call, String name) {
@@ -101,8 +100,7 @@ public final class SentinelCommands {
 
   private static Reply others(Call call) {
     var _ = name(call);
-    return Reply.array(
-        call.backend().sentinels().others().stream().map(node -> other(call, node)).toList());
+    return Reply.arrayOf(call.backend().sentinels().others(), node -> other(call, node));
   }
 
   private static Reply other(Call call, Sentinels.Other node) {
@@ -151,10 +149,8 @@ public final class SentinelCommands {
   private static Reply replicas(Call call) {
     var _ = name(call);
     RedisNode primary = primary(call);
-    return Reply.array(
-        call.backend().sentinels().replicas(primary).stream()
-            .map(node -> replica(call, node, primary.address()))
-            .toList());
+    List<Sentinels.Other> replicas = call.backend().sentinels().replicas(primary);
+    return Reply.arrayOf(replicas, node -> replica(call, node, primary.address()));
   }
 
   private static Reply replica(Call call, Sentinels.Other node, RedisAddress master) {

@@ -20,7 +20,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The commands of the port that is only a Sentinel. It has no keys, and no messages but the events
@@ -36,23 +38,6 @@ public final class SentinelPort {
                   + " command|list command|getkeys command|getkeysandflags command|help"
                   + " acl acl|whoami acl|cat acl|help")
               .split(" "));
-
-  private static final Map<String, Command.Action> OWN =
-      Map.of(
-          "info",
-          SentinelPort::info,
-          "role",
-          SentinelPort::role,
-          "client|list",
-          SentinelPort::listClients,
-          "client|tracking",
-          call -> acceptOneOf(call, "ON", "OFF"),
-          "client|caching",
-          call -> acceptOneOf(call, "YES", "NO"),
-          "subscribe",
-          call -> subscribe(call, ChannelKind.CHANNEL),
-          "psubscribe",
-          call -> subscribe(call, ChannelKind.PATTERN));
 
   /**
    * The replies that send clients to the next Sentinel at once. Lettuce continues only if its
@@ -87,7 +72,7 @@ public final class SentinelPort {
     for (Command row : standard.all()) {
       String name = row.name();
       if (AS_ON_THE_REDIS_PORT.contains(name)
-          || OWN.containsKey(name)
+          || ownAction(name) != null
           || name.startsWith("sentinel")) {
         boolean keeps = row.needs() == Need.OPERATE || row.needs() == Need.NOTHING;
         Need need = keeps ? row.needs() : needsAuthentication ? Need.USER : Need.NOTHING;
@@ -97,8 +82,21 @@ public final class SentinelPort {
     return new CommandTable(rows);
   }
 
+  private static Command.@Nullable Action ownAction(String name) {
+    return switch (name) {
+      case "info" -> SentinelPort::info;
+      case "role" -> SentinelPort::role;
+      case "client|list" -> SentinelPort::listClients;
+      case "client|tracking" -> call -> acceptOneOf(call, "ON", "OFF");
+      case "client|caching" -> call -> acceptOneOf(call, "YES", "NO");
+      case "subscribe" -> call -> subscribe(call, ChannelKind.CHANNEL);
+      case "psubscribe" -> call -> subscribe(call, ChannelKind.PATTERN);
+      default -> null;
+    };
+  }
+
   private static Command.Action action(Command row) {
-    Command.Action usual = OWN.getOrDefault(row.name(), row.action());
+    Command.Action usual = Objects.requireNonNullElse(ownAction(row.name()), row.action());
     Reply refusal = WITHOUT_PRIMARY.get(row.name());
     return refusal == null
         ? usual
@@ -108,7 +106,7 @@ public final class SentinelPort {
 
   /** A client that may not run this command on the Redis port learns nothing about the others. */
   private static Plan listClients(Call call) {
-    boolean seesOthers = call.client().node().allows(call.command().name(), Need.STATUS);
+    boolean seesOthers = call.node().allows(call.command().name(), Need.STATUS);
     return seesOthers ? ClientList.list(call) : ClientList.info(call);
   }
 
@@ -121,8 +119,8 @@ public final class SentinelPort {
   }
 
   private static Plan role(Call call) {
-    List<Reply> names = call.backend().sentinels().names().stream().map(Reply::bulk).toList();
-    return Plan.now(Reply.array(Reply.bulk("sentinel"), Reply.array(names)));
+    Reply names = Reply.arrayOf(call.backend().sentinels().names(), Reply::bulk);
+    return Plan.now(Reply.array(Reply.bulk("sentinel"), names));
   }
 
   private static Plan info(Call call) {
@@ -172,8 +170,7 @@ public final class SentinelPort {
     List<Reply> replies = new ArrayList<>();
     for (Bytes name : names) {
       var _ = channels.add(kind, name);
-      Reply count = Reply.integer(channels.countFor(kind));
-      replies.add(out -> push(out, count, kind.subscribe(), name));
+      replies.add(PubSubCommands.confirmation(call, kind, kind.subscribe(), Reply.bulk(name)));
     }
     return Plan.now(new Reply.Pushed(replies));
   }
@@ -182,19 +179,18 @@ public final class SentinelPort {
   public static void announce(Client client, Bytes channel, Bytes message) {
     client.push(out -> {
       if (client.channels().names(ChannelKind.CHANNEL).contains(channel)) {
-        push(out, Reply.bulk(message), ChannelKind.CHANNEL.message(), channel);
+        push(out, ChannelKind.CHANNEL.message(), channel, message);
       }
       for (Bytes pattern : client.channels().names(ChannelKind.PATTERN)) {
         if (Glob.of(pattern).matches(channel)) {
-          push(out, Reply.bulk(message), ChannelKind.PATTERN.message(), pattern, channel);
+          push(out, ChannelKind.PATTERN.message(), pattern, channel, message);
         }
       }
     });
   }
 
-  private static void push(ReplyWriter out, Reply last, Bytes... first) {
-    out.push(first.length + 1);
-    List.of(first).forEach(out::bulk);
-    last.write(out);
+  private static void push(ReplyWriter out, Bytes... parts) {
+    out.push(parts.length);
+    List.of(parts).forEach(out::bulk);
   }
 }

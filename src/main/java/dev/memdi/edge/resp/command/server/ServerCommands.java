@@ -16,6 +16,7 @@ import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.routing.Router;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,8 +38,7 @@ public final class ServerCommands {
         server("role", 1, ServerCommands::role)
             .fast()
             .noScript()
-            .also(Category.ADMIN)
-            .also(Category.DANGEROUS),
+            .also(Category.ADMIN, Category.DANGEROUS),
         CommandRow.parent("module"),
         CommandRow.plain("module|list", 2, _ -> Plan.now(BuiltInModule.list())).admin(Need.USER),
         CommandRow.help("module"),
@@ -47,8 +47,7 @@ public final class ServerCommands {
         CommandRow.write("swapdb", 3, ServerCommands::swap)
             .keys(KeySpec.NONE)
             .fast()
-            .also(Category.KEYSPACE)
-            .also(Category.DANGEROUS));
+            .also(Category.KEYSPACE, Category.DANGEROUS));
   }
 
   private static Plan swap(Call call) {
@@ -70,12 +69,13 @@ public final class ServerCommands {
     return Plan.now(ReplicationRole.role(call.backend()));
   }
 
+  private static CompletionStage<Status.Node> status(Call call) {
+    return call.node().administration().node();
+  }
+
   private static Plan memoryStats(Call call) {
     return new Plan.Later(whenDone ->
-        call.client()
-            .node()
-            .administration()
-            .node()
+        status(call)
             .thenCompose(node -> sizes(call, node))
             .thenApply(sizes ->
                 MemoryCommands.stats(
@@ -88,7 +88,7 @@ public final class ServerCommands {
   /** {@code INFO}: details of this node. Only the counts of clients and keys need other nodes. */
   private static Plan info(Call call) {
     Predicate<String> wants = InfoSections.wantedBy(call.words());
-    if (!call.client().node().meets(Need.STATUS)) {
+    if (!call.node().meets(Need.STATUS)) {
       return new Plan.Now(() -> text(sections(call, false, wants)));
     }
     if (!wants.test(KEYSPACE)
@@ -97,10 +97,7 @@ public final class ServerCommands {
       return new Plan.Now(() -> text(sections(call, true, wants)));
     }
     return new Plan.Later(whenDone ->
-        call.client()
-            .node()
-            .administration()
-            .node()
+        status(call)
             .thenCompose(node -> withReplicas(call, node, wants))
             .thenCompose(sections -> withAllClients(call, sections))
             .whenComplete((sections, failure) ->
@@ -111,8 +108,8 @@ public final class ServerCommands {
       Call call, boolean detailed, Predicate<String> wants) {
     return new InfoSections(
             call.backend(),
-            Optional.of(call.client().router().keyspace()),
-            call.client().node().shards(),
+            Optional.of(call.router().keyspace()),
+            call.node().shards(),
             call.backend().outages().affect(call.client()))
         .sections(detailed, wants);
   }
@@ -138,13 +135,10 @@ public final class ServerCommands {
   private static CompletionStage<Map<String, Map<String, Object>>> withReplicas(
       Call call, Status.Node node, Predicate<String> wants) {
     Map<String, Map<String, Object>> sections = sections(call, true, wants);
+    Duration timeout = call.client().options().timeout();
     CompletionStage<Map<String, Map<String, Object>>> withScripts =
-        call.client()
-            .node()
-            .loadedScripts(
-                call.client().router().keyspace(),
-                node.replicas(),
-                call.client().options().timeout())
+        call.node()
+            .loadedScripts(call.router().keyspace(), node.replicas(), timeout)
             .thenApply(scripts -> {
               Map<String, Object> memory = sections.get(InfoSections.MEMORY);
               if (memory != null) {
@@ -167,11 +161,10 @@ public final class ServerCommands {
 
   /** The number of keys in each database. */
   private static CompletionStage<long[]> sizes(Call call, Status.Node node) {
-    Router router = call.client().router();
+    Router router = call.router();
     Keyspace keyspace = router.keyspace();
     if (!keyspace.isLeaderless()) {
-      return call.client()
-          .node()
+      return call.node()
           .databaseSizes(keyspace, node.replicas(), call.client().options().timeout());
     }
     long keys =
@@ -191,7 +184,7 @@ public final class ServerCommands {
     for (int n = 0; n < sizes.length; n++) {
       if (sizes[n] > 0) {
         long withTtl =
-            call.backend().statistics().node().keys().withTtl(call.client().router().keyspace(), n);
+            call.backend().statistics().node().keys().withTtl(call.router().keyspace(), n);
         long expires = Math.clamp(withTtl, 0, sizes[n]); // also has keys that are about to go
         lines.put("db" + n, "keys=" + sizes[n] + ",expires=" + expires + ",avg_ttl=0");
       }

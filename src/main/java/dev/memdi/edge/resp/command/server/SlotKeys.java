@@ -1,5 +1,7 @@
 package dev.memdi.edge.resp.command.server;
 
+import static dev.memdi.edge.resp.plan.Errors.refuseIf;
+
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.HashSlot;
@@ -36,9 +38,7 @@ record SlotKeys(
     Consumer<Reply> whenDone) {
   static Plan count(Call call) {
     long slot = call.integer(2);
-    if (!isSlot(slot)) {
-      throw new CommandException("ERR Invalid slot");
-    }
+    refuseIf(!isSlot(slot), "Invalid slot");
     AtomicLong count = new AtomicLong();
     return plan(call, slot, _ -> count.incrementAndGet() > 0, () -> Reply.integer(count.get()));
   }
@@ -46,9 +46,7 @@ record SlotKeys(
   static Plan list(Call call) {
     long slot = call.integer(2);
     long limit = call.integer(3);
-    if (!isSlot(slot) || limit < 0) {
-      throw new CommandException("ERR Invalid slot or number of keys");
-    }
+    refuseIf(!isSlot(slot) || limit < 0, "Invalid slot or number of keys");
     KeyList keys = new KeyList(call.backend().live().limits().message());
     if (limit == 0) {
       return Plan.now(Reply.of(keys.reply()));
@@ -63,8 +61,7 @@ record SlotKeys(
   private static Plan plan(
       Call call, long slot, Predicate<Bytes> wantsMore, Supplier<Reply> reply) {
     return new Plan.Later(whenDone ->
-        new SlotKeys(
-                call.client().router(), call.database(), (int) slot, wantsMore, reply, whenDone)
+        new SlotKeys(call.router(), call.database(), (int) slot, wantsMore, reply, whenDone)
             .begin());
   }
 

@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp.command.server;
 
 import static dev.memdi.edge.resp.command.CommandRow.server;
+import static dev.memdi.edge.resp.plan.Errors.refuseIf;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.command.CommandException;
@@ -40,12 +41,6 @@ public final class TrackingCommands {
         server("client|getredir", 2, call -> Plan.now(Reply.integer(redirect(call.client()))))
             .noScript(),
         server("client|trackinginfo", 2, call -> info(call.client())).noScript());
-  }
-
-  private static void refuseIf(boolean wrong, String why) {
-    if (wrong) {
-      throw new CommandException("ERR " + why);
-    }
   }
 
   private static Plan tracking(Call call) {

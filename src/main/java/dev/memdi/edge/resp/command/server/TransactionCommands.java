@@ -53,7 +53,6 @@ public final class TransactionCommands {
   private static Plan discard(Call call) {
     inTransaction(call, "DISCARD");
     call.client().endTransaction();
-    call.client().unwatch();
     return Plan.now(Reply.OK);
   }
 
@@ -70,7 +69,6 @@ public final class TransactionCommands {
       return TransactionRun.exec(transaction, call.client(), call.backend(), ofBatch);
     } finally { // only now, so that WAIT is planned as a part of the transaction
       call.client().endTransaction();
-      call.client().unwatch();
     }
   }
 

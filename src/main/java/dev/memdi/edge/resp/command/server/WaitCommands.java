@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp.command.server;
 
 import static dev.memdi.edge.resp.command.CommandRow.plain;
+import static dev.memdi.edge.resp.plan.Errors.refuseIf;
 
 import dev.memdi.api.Ack;
 import dev.memdi.api.Durability;
@@ -14,6 +15,7 @@ import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -42,7 +44,7 @@ public final class WaitCommands {
     long followers =
         call.client().ack() == Ack.LEADER
             ? 0
-            : call.backend().shared().topology().followersInMajority(call.router().keyspace());
+            : call.backend().topology().followersInMajority(call.router().keyspace());
     try {
       return call.size() > 2 && call.integer(call.size() - 2) <= followers;
     } catch (CommandException refusedLater) {
@@ -56,11 +58,9 @@ public final class WaitCommands {
   }
 
   private static Plan disks(Call call) {
-    boolean onDisk = call.client().router().keyspace().durability() == Durability.SYNC;
+    boolean onDisk = call.router().keyspace().durability() == Durability.SYNC;
     long local = call.integer(1);
-    if (local < 0 || local > 1) {
-      throw new CommandException("ERR value is out of range, must be between 0 and 1");
-    }
+    refuseIf(local < 0 || local > 1, "value is out of range, must be between 0 and 1");
     long wanted = call.integer(2);
     if (local > 0 && !onDisk) {
       throw new CommandException(
@@ -78,10 +78,8 @@ public final class WaitCommands {
   private static Plan waiting(
       Call call, int timeoutAt, boolean onDisk, LongPredicate enough, LongFunction<Reply> answer) {
     long timeout = call.integer(timeoutAt);
-    if (timeout < 0) {
-      throw new CommandException("ERR timeout is negative");
-    }
-    CommandException.throwIf(call.client().router().keyspace().refuseLeadersWork("this command"));
+    refuseIf(timeout < 0, "timeout is negative");
+    CommandException.throwIf(call.router().keyspace().refuseLeadersWork("this command"));
     long begin = call.backend().clock().nanos();
     long wished = timeout == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(timeout);
     long patience = call.client().transaction().isPresent() ? 0 : wished; // as in Redis
@@ -89,7 +87,7 @@ public final class WaitCommands {
       call.client().stats().set(ClientStats.ClientFlag.WAITS, true);
       poll(
           call,
-          new FollowerCount(call.client().router().keyspace(), call.client().ack(), onDisk),
+          new FollowerCount(call.router().keyspace(), call.client().ack(), onDisk),
           held -> enough.test(held) || call.backend().clock().nanos() - begin >= patience,
           answer,
           reply -> {
@@ -106,21 +104,18 @@ public final class WaitCommands {
       LongFunction<Reply> answer,
       Consumer<Reply> whenDone) {
 
+    CompletionStage<Long> counted = call.backend().topology().update(count);
     var _ =
-        call.backend()
-            .shared()
-            .topology()
-            .update(count)
-            .thenAccept(held -> {
-              if (last.test(held) || isGone(call)) {
-                whenDone.accept(answer.apply(held));
-              } else {
-                CompletableFuture.delayedExecutor(
-                        POLL_MILLIS, TimeUnit.MILLISECONDS, Thread::startVirtualThread)
-                    .execute(() ->
-                        poll(call, count.in(call.router().keyspace()), last, answer, whenDone));
-              }
-            });
+        counted.thenAccept(held -> {
+          if (last.test(held) || isGone(call)) {
+            whenDone.accept(answer.apply(held));
+          } else {
+            CompletableFuture.delayedExecutor(
+                    POLL_MILLIS, TimeUnit.MILLISECONDS, Thread::startVirtualThread)
+                .execute(
+                    () -> poll(call, count.in(call.router().keyspace()), last, answer, whenDone));
+          }
+        });
   }
 
   /**
