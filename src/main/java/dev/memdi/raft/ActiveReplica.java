@@ -152,8 +152,7 @@ final class ActiveReplica extends Actor<ShardReplica.Command> {
           replicator.tell(new Replicator.AskedIfNeeded(asked.from()));
         }
       }
-      case ShardReplica.AskDue due -> replica.askIfQuarantinedIsNeeded();
-      case ShardReplica.NotNeeded told -> replica.notNeeded(told);
+      case ShardReplica.OfQuarantine about -> replica.handle(about);
       case ShardReplica.LogFailed failed -> {
         return RecoveringReplica.logFailed(replica, failed.why());
       }
@@ -164,7 +163,6 @@ final class ActiveReplica extends Actor<ShardReplica.Command> {
         rollback.established();
         replica.deleteQuarantined();
       }
-      case ShardReplica.Disposed disposed -> replica.disposed(disposed.told());
       // meant for an earlier stage
       case ShardReplica.Invite _, ShardReplica.BootstrapDue _ -> {}
       case ShardReplica.Logged _, ShardReplica.OfRecovery _ -> {}
@@ -195,10 +193,9 @@ final class ActiveReplica extends Actor<ShardReplica.Command> {
           return RecoveringReplica.rollBackCreation(replica);
         }
       }
-      case ShardBootstrap.Message.Promise late -> {}
-      case ShardBootstrap.Message.Outbid late -> {}
-      case ShardBootstrap.Message.Exists late -> {}
-      case ShardBootstrap.Message.Declare late -> {}
+      // these come too late
+      case ShardBootstrap.Message.Promise _, ShardBootstrap.Message.Outbid _ -> {}
+      case ShardBootstrap.Message.Exists _, ShardBootstrap.Message.Declare _ -> {}
     }
     return this;
   }

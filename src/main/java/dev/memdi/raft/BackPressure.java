@@ -75,14 +75,11 @@ final class BackPressure {
   private long progress;
   private long leaderCommit; // from the first ignored entry until the follower has caught up
 
-  /**
-   * @param thread runs tasks on the thread that calls this object
-   */
-  BackPressure(ReplicaEnvironment environment, ReplicaActors actors, Executor thread) {
-    this.environment = environment;
-    this.actors = actors;
+  BackPressure(ReplicatorContext shared) {
+    this.environment = shared.environment;
+    this.actors = shared.actors;
     this.memory = new ReplicaMemory(environment.caches().account());
-    this.thread = thread;
+    this.thread = shared::run;
     this.hasEngine = environment.stores().isPresent();
     if (hasEngine) {
       // above what admitted entries usually add, since a pause delays reads; any task wakes us

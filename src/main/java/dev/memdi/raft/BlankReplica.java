@@ -130,16 +130,8 @@ final class BlankReplica extends Actor<ShardReplica.Command> {
         wake(); // the leader takes an earlier replica for a member
         yield this;
       }
-      case ShardReplica.AskDue due -> {
-        replica.askIfQuarantinedIsNeeded();
-        yield this;
-      }
-      case ShardReplica.NotNeeded told -> {
-        replica.notNeeded(told);
-        yield this;
-      }
-      case ShardReplica.Disposed disposed -> {
-        replica.disposed(disposed.told());
+      case ShardReplica.OfQuarantine about -> {
+        replica.handle(about);
         yield this;
       }
       case ShardReplica.Logged logged ->

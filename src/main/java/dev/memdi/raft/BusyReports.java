@@ -6,10 +6,8 @@ import dev.memdi.raft.core.Progress;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
 import dev.memdi.raft.environment.ReplicaEnvironment;
-import dev.memdi.store.PublishedTable;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -29,19 +27,11 @@ final class BusyReports {
   private long unstalledAt; // when no entry had waited for a whole heartbeat interval
   private long caughtUp; // the entries and chunks that the lagging voters had at the last heartbeat
 
-  /**
-   * @param thread runs tasks on the thread that calls this object
-   */
-  BusyReports(
-      ReplicaEnvironment environment,
-      int shard,
-      CoreDriver driver,
-      PublishedTable table,
-      Executor thread) {
-    this.environment = environment;
+  BusyReports(ReplicatorContext shared, CoreDriver driver) {
+    this.environment = shared.environment;
     this.driver = driver;
-    this.report = new Answers(shard, Answers.Progress.LONG_COMMAND);
-    table.onBusy(toOwnSession -> thread.execute(() -> send(toOwnSession)));
+    this.report = new Answers(shared.shard, Answers.Progress.LONG_COMMAND);
+    shared.actors.publishedTable().onBusy(toOwnSession -> shared.run(() -> send(toOwnSession)));
   }
 
   void askedBy(ActorRef<Answers> edge) {

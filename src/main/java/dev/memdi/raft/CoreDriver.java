@@ -14,7 +14,6 @@ import dev.memdi.raft.core.Progress;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
 import dev.memdi.raft.core.SaveTurns;
-import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.core.VoteRequest;
 import dev.memdi.raft.core.log.Configuration;
@@ -28,18 +27,16 @@ import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.maintenance.LogRetention;
 import dev.memdi.raft.maintenance.TableReplacement;
 import dev.memdi.raft.request.OfferedEntries;
+import dev.memdi.raft.storage.InitialState;
 import dev.memdi.raft.storage.LogWriter;
 import dev.memdi.raft.storage.WriteAhead;
 import dev.memdi.store.CommittedEntry;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.Store;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
 
@@ -52,15 +49,11 @@ final class CoreDriver {
   /** A window of chunks with large values would not fit into the heap. */
   private static final long MAX_CHUNK_BYTES = 32 << 20;
 
+  private final ReplicatorContext shared;
   private final ReplicaEnvironment environment;
   private final int shard;
-  private final long lineage;
-  private final Peer self;
-  private final ReplicaRefs refs;
   private final ReplicaActors actors;
   private final AddressBook addresses;
-  private final WriteQueue writes;
-  private final ReadQueue reads;
   private final Optional<LogWriter> log;
   private final LeaderNotifier notifier;
   private final ReplayHoldback holdback;
@@ -73,7 +66,6 @@ final class CoreDriver {
   private final TableReplacement replacement = new TableReplacement();
   private final LogReaders readers;
   private final TurnClaimant turns;
-  private final ActorRef<ShardSnapshot> capturedTo;
   private final Logger logger;
   private RaftCore core;
   private OfferedEntries offered = OfferedEntries.NONE;
@@ -88,41 +80,21 @@ final class CoreDriver {
   private boolean established;
   private boolean reportedBusy;
 
-  /**
-   * @param log empty if replicas are only in memory
-   * @param thread runs a task on this thread, and then {@link #resume}
-   * @param timer runs a task on this thread after a time
-   */
-  CoreDriver(
-      ReplicaEnvironment environment,
-      ReplicaRefs refs,
-      Replicator.Start start,
-      WriteQueue writes,
-      ReadQueue reads,
-      Optional<LogWriter> log,
-      SnapshotTransfer snapshots,
-      BackPressure pressure,
-      Executor thread,
-      ActorRef<ShardSnapshot> capturedTo,
-      BiConsumer<Duration, Runnable> timer,
-      Logger logger) {
-    ShardBootstrap.InitialVoters initialVoters = start.initialState().initialVoters();
-    this.environment = environment;
-    this.shard = refs.shard();
-    this.core = start.initialState().core();
-    this.lineage = initialVoters.lineage();
-    this.self = new Peer(core.self(), environment.self().address());
-    this.refs = refs;
-    this.actors = start.actors();
-    this.addresses = new AddressBook(initialVoters);
-    this.writes = writes;
-    this.reads = reads;
-    this.log = log;
-    this.notifier = new LeaderNotifier(shard, environment, self, actors);
+  CoreDriver(ReplicatorContext shared, InitialState initialState, Logger logger) {
+    this.shared = shared;
+    this.environment = shared.environment;
+    this.shard = shared.shard;
+    this.core = initialState.core();
+    this.actors = shared.actors;
+    this.addresses = new AddressBook(shared.initialVoters);
+    this.log = shared.log;
+    this.notifier = new LeaderNotifier(shared);
     this.holdback = new ReplayHoldback(actors.publishedTable(), core);
-    this.snapshots = snapshots;
+    this.snapshots =
+        new SnapshotTransfer(
+            shard, environment, actors.transfers(), shared::run, shared.actor.getSystem());
     this.resends = new LargeResends(environment.caches().account().rules().heap());
-    this.pressure = pressure;
+    this.pressure = new BackPressure(shared);
     this.retention =
         new LogRetention(shard, environment.caches(), log, environment.memory()::isDiskTight);
     Runnable unreadable =
@@ -130,21 +102,15 @@ final class CoreDriver {
             logger.warn("{}: can't read the log for a replica that lags", Keyspaces.nameOf(shard));
     this.catchUp =
         log.map(writer ->
-            new DiskCatchUp(writer.written(), thread, retention.lags()::isSick, unreadable));
-    this.readers = new LogReaders(lineage);
-    this.turns =
-        new TurnClaimant(
-            environment,
-            shard,
-            this::send,
-            () -> timer.accept(SaveTurns.INTERVAL, this::reviewTurn));
-    this.capturedTo = capturedTo;
+            new DiskCatchUp(writer.written(), shared::run, retention.lags()::isSick, unreadable));
+    this.readers = new LogReaders(shared.lineage);
+    this.turns = new TurnClaimant(shared, this::send, this::compact);
     this.logger = logger;
     this.historyBytes = environment.caches().historyBytes();
     this.budget =
         new ReplicaBudget(
             environment.caches(), shard, environment.keyspace().shards(), log.isPresent());
-    this.recoveredBytes = start.initialState().snapshot().map(ShardSnapshot::footprint).orElse(0L);
+    this.recoveredBytes = initialState.snapshot().map(ShardSnapshot::footprint).orElse(0L);
     if (log.isPresent()) {
       environment.listener().persisted(shard, core.log().lastIndex());
     }
@@ -161,10 +127,6 @@ final class CoreDriver {
 
   AddressBook addresses() {
     return addresses;
-  }
-
-  TurnClaimant turns() {
-    return turns;
   }
 
   BackPressure pressure() {
@@ -291,7 +253,7 @@ final class CoreDriver {
   private long bytesInFlight(NodeId to) {
     return addresses
         .peer(to)
-        .map(peer -> environment.sender().bytesInFlight(refs.replicator(peer)))
+        .map(peer -> environment.sender().bytesInFlight(shared.refs.replicator(peer)))
         .orElse(0L);
   }
 
@@ -317,7 +279,7 @@ final class CoreDriver {
     environment.listener().stepped(shard, before, input, step);
     // before any effect: see DirectReads
     actors.reads().permit(DirectReads.Permit.of(core, offered, currentAt, now));
-    writes.appended(step.persist());
+    shared.writes.appended(step.persist());
     step.now().forEach(this::execute);
     Optional<ShardSnapshot> toSave = installed;
     installed = Optional.empty();
@@ -464,7 +426,7 @@ final class CoreDriver {
     pressure.memory.count(
         core.log(),
         core.log().bytesAfter(Math.clamp(inTransitAfter, core.log().baseIndex(), core.commit())),
-        writes.bytes() + Math.max(pressure.entries.allBytes(), unwritten()),
+        shared.writes.bytes() + Math.max(pressure.entries.allBytes(), unwritten()),
         actors.publishedTable().keptBytes());
     boolean saves = log.isPresent() && log.get().holdsView();
     pressure.memory.countSnapshotHead(saves ? log.get().headCopiesBytes() : 0);
@@ -511,11 +473,6 @@ final class CoreDriver {
     }
   }
 
-  private void reviewTurn() {
-    turns.timerFired();
-    compact();
-  }
-
   // ---- effects ----------------------------------------------------------------------------------
 
   private void execute(Effect effect) {
@@ -531,8 +488,9 @@ final class CoreDriver {
         noteIfEstablished();
       }
       case Effect.ServeReads serve ->
-          reads.serve(serve.tokens(), actors.store(), core.shardTime(environment.clock().nanos()));
-      case Effect.DropReads drop -> reads.drop(drop.tokens(), this::rejection);
+          shared.reads.serve(
+              serve.tokens(), actors.store(), core.shardTime(environment.clock().nanos()));
+      case Effect.DropReads drop -> shared.reads.drop(drop.tokens(), this::rejection);
       case Effect.BecameLeader elected -> becameLeader(elected);
       case Effect.SteppedDown(long term, var cause) -> {
         if (cause != Effect.SteppedDown.Cause.TRANSFER) { // that has logged its reason
@@ -544,7 +502,7 @@ final class CoreDriver {
         }
         actors.store().tell(new Store.Follow());
         actors.heartbeats().tell(new HeartbeatMonitor.Follow());
-        writes.dropRequesters();
+        shared.writes.dropRequesters();
       }
       case Effect.HeardLeader heard -> {
         notifier.heard(heard.leader(), environment.clock().nanos());
@@ -561,7 +519,8 @@ final class CoreDriver {
                       addresses.locate(core.configuration())));
       case Effect.Campaign campaign ->
           actors.elections().tell(new ElectionCoordinator.CampaignNow(campaign.term()));
-      case Effect.TakeSnapshot capture -> actors.store().tell(new Store.Capture(capturedTo, false));
+      case Effect.TakeSnapshot capture ->
+          actors.store().tell(new Store.Capture(shared.capturedTo, false));
       case Effect.KeepChunk keep -> {} // was written before the step
       case Effect.InstallSnapshot install -> {
         ShardSnapshot snapshot = snapshots.assembled();
@@ -599,7 +558,7 @@ final class CoreDriver {
   private CommittedEntry toCommitted(Entry entry) {
     return switch (entry.payload()) {
       case Payload.Commands commands ->
-          writes.takeRequesters(entry, entry.stamp(), commands.bursts(), core);
+          shared.writes.takeRequesters(entry, entry.stamp(), commands.bursts(), core);
       case Payload.Skip _ -> CommittedEntry.skip(entry.first(), entry.last(), entry.stamp());
       case Payload.NoOp _, Payload.Reconfigure _ ->
           CommittedEntry.empty(entry.first(), entry.stamp());
@@ -615,7 +574,7 @@ final class CoreDriver {
           Keyspaces.nameOf(shard),
           elected.lastIndex());
     }
-    writes.lead(elected.lastIndex());
+    shared.writes.lead(elected.lastIndex());
     actors.store().tell(new Store.Lead(elected.clockOffsetMillis()));
     actors.heartbeats().tell(new HeartbeatMonitor.Lead());
     actors.elections().tell(new ElectionCoordinator.LeaderHeard());
@@ -646,18 +605,8 @@ final class CoreDriver {
   private void answer(Effect.Answer answer) {
     addresses
         .peer(answer.voteRequest().candidate())
-        .ifPresent(candidate ->
-            actors
-                .elections()
-                .tell(
-                    new ElectionCoordinator.VoteDecided(
-                        candidate,
-                        answer.voteRequest(),
-                        answer.preVote(),
-                        answer.granted(),
-                        answer.logComplete(),
-                        answer.term(),
-                        answer.shardTime())));
+        .map(candidate -> new ElectionCoordinator.VoteDecided(candidate, answer))
+        .ifPresent(actors.elections()::tell);
   }
 
   /** Moves are paced for the sake of clients, so not if writes would wait for the move. */
@@ -684,20 +633,20 @@ final class CoreDriver {
     addresses
         .peer(to)
         .ifPresent(peer -> {
-          var whole = new Replicator.FromPeer(self, to, lineage, message);
+          var whole = new Replicator.FromPeer(shared.self, to, shared.lineage, message);
           MessageSender sender = environment.sender();
           int size = MessageSize.of(message);
           if (message instanceof Message.SnapshotChunk it
               && snapshots.isLarge(it.bytes().length())) {
-            sender.sendCounted(refs.replicator(peer), whole, size);
+            sender.sendCounted(shared.refs.replicator(peer), whole, size);
           } else if (sender.isLargeButWhole(size)) {
             switch (resends.route(to, message, size, bytesInFlight(to) > 0)) {
-              case USUAL -> sender.send(refs.replicator(peer), whole, size);
-              case FRAGMENTS -> sender.sendInFragments(refs.replicator(peer), whole, size);
+              case USUAL -> sender.send(shared.refs.replicator(peer), whole, size);
+              case FRAGMENTS -> sender.sendInFragments(shared.refs.replicator(peer), whole, size);
               case DROPPED -> {}
             }
           } else {
-            sender.send(refs.replicator(peer), whole, size);
+            sender.send(shared.refs.replicator(peer), whole, size);
           }
         });
   }
@@ -760,17 +709,13 @@ final class CoreDriver {
     }
   }
 
-  long lineage() {
-    return lineage;
-  }
-
   RejectedBurst rejection(long number) {
     return new RejectedBurst(shard, number, new RejectedBurst.Reason.NotLeader(followed()));
   }
 
   /** The leader that this replica follows. */
   Optional<ActorRef<Replicator.Command>> otherLeader() {
-    return followed().map(refs::replicator);
+    return followed().map(shared.refs::replicator);
   }
 
   private Optional<Peer> followed() {

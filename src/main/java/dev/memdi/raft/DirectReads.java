@@ -224,25 +224,22 @@ public final class DirectReads {
   }
 
   /** A table at one moment, with the consistency of its answers. */
-  public static final class Glance {
+  public final class Glance {
     private final PublishedTable.View view;
     private final long shardTime;
     private final @Nullable Permit linearizable; // null for local reads
     private final Assurance assurance;
-    private final @Nullable LongAdder served;
     private final LoopBudget budget = PublishedTable.directBudget();
 
     private Glance(
         PublishedTable.View view,
         long shardTime,
         @Nullable Permit linearizable,
-        Assurance assurance,
-        @Nullable LongAdder served) {
+        Assurance assurance) {
       this.view = view;
       this.shardTime = shardTime;
       this.linearizable = linearizable;
       this.assurance = assurance;
-      this.served = served;
     }
 
     /** The answer, or null if the read must go to the actors. */
@@ -251,7 +248,7 @@ public final class DirectReads {
         return null;
       }
       Outcome outcome = view.read(read, shardTime, linearizable == null, assurance, budget);
-      if (served != null && outcome != null) {
+      if (linearizable != null && outcome != null) {
         served.add(RequestCounter.weight(read));
       }
       return outcome;
@@ -273,7 +270,7 @@ public final class DirectReads {
     }
     long now = clock.nanos();
     return permit.isLinearizable(view.appliedIndex(), now, clock.resumedAt())
-        ? new Glance(view, permit.core().shardTime(now), permit, LINEARIZABLE, served)
+        ? new Glance(view, permit.core().shardTime(now), permit, LINEARIZABLE)
         : null;
   }
 
@@ -291,6 +288,6 @@ public final class DirectReads {
     }
     long now = clock.nanos();
     return new Glance(
-        view, permit.core().shardTime(now), null, new Assurance.Stale(permit.staleness(now)), null);
+        view, permit.core().shardTime(now), null, new Assurance.Stale(permit.staleness(now)));
   }
 }

@@ -3,6 +3,7 @@ package dev.memdi.raft;
 import dev.memdi.api.NodeId;
 import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.cluster.admission.AdmissionStatus;
+import dev.memdi.raft.core.Effect;
 import dev.memdi.raft.core.VoteRequest;
 import dev.memdi.raft.core.campaign.Campaign;
 import dev.memdi.raft.core.campaign.ElectionBackoff;
@@ -52,15 +53,7 @@ public final class ElectionCoordinator extends TimedActor<ElectionCoordinator.Co
       implements Command, RemoteMessage {}
 
   /** The own replicator's answer to a candidate. */
-  record VoteDecided(
-      Peer candidate,
-      VoteRequest voteRequest,
-      boolean preVote,
-      boolean granted,
-      boolean logComplete,
-      long term,
-      OptionalLong shardTime)
-      implements Command {}
+  record VoteDecided(Peer candidate, Effect.Answer answer) implements Command {}
 
   /**
    * A voter's answer, from its coordinator.
@@ -178,7 +171,7 @@ public final class ElectionCoordinator extends TimedActor<ElectionCoordinator.Co
               new Replicator.ConsiderVote(ask.from(), ask.voteRequest(), ask.preVote()));
         }
       }
-      case VoteDecided considered -> answer(considered);
+      case VoteDecided decided -> answer(decided.candidate(), decided.answer());
       case Answer answer -> {
         if (isForMe(answer.from(), answer.to(), answer.lineage())) {
           hear(answer);
@@ -230,16 +223,16 @@ public final class ElectionCoordinator extends TimedActor<ElectionCoordinator.Co
     }
   }
 
-  private void answer(VoteDecided considered) {
+  private void answer(Peer candidate, Effect.Answer considered) {
     if (considered.granted() && campaign.isInProgress() && campaign.isPreVote()) {
       retryLater(); // gives way for a moment, so that two candidates don't split the votes
       campaign = new Campaign.Preparing();
     }
-    refs.elections(considered.candidate())
+    refs.elections(candidate)
         .tell(
             new Answer(
                 self,
-                considered.candidate().id(),
+                candidate.id(),
                 lineage,
                 considered.voteRequest().term(),
                 considered.preVote(),

@@ -3,26 +3,19 @@ package dev.memdi.raft;
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.log.Peer;
-import dev.memdi.raft.environment.ReplicaEnvironment;
 import java.util.Optional;
 
 /** Passes on news of the leader: to the replica's actors at a bounded rate, to the edge at once. */
 final class LeaderNotifier {
-  private final int shard;
-  private final ReplicaEnvironment environment;
-  private final Peer self;
-  private final ReplicaActors actors;
+  private final ReplicatorContext shared;
   private Optional<NodeId> reportedLeader = Optional.empty();
   private long reportedTerm;
   private Optional<NodeId> notified = Optional.empty();
   private long notifiedAt = RaftCore.NEVER;
   private long heardAt = RaftCore.NEVER;
 
-  LeaderNotifier(int shard, ReplicaEnvironment environment, Peer self, ReplicaActors actors) {
-    this.shard = shard;
-    this.environment = environment;
-    this.self = self;
-    this.actors = actors;
+  LeaderNotifier(ReplicatorContext shared) {
+    this.shared = shared;
   }
 
   /**
@@ -31,14 +24,14 @@ final class LeaderNotifier {
    */
   void heard(NodeId leader, long now) {
     heardAt = now;
-    long half = environment.raft().beatInterval().toNanos() / 2;
+    long half = shared.environment.raft().beatInterval().toNanos() / 2;
     if (notified.filter(leader::equals).isEmpty()
         || notifiedAt == RaftCore.NEVER
         || now - notifiedAt > half) {
       notified = Optional.of(leader);
       notifiedAt = now;
-      actors.heartbeats().tell(new HeartbeatMonitor.LeaderHeard(leader));
-      actors.elections().tell(new ElectionCoordinator.LeaderHeard());
+      shared.actors.heartbeats().tell(new HeartbeatMonitor.LeaderHeard(leader));
+      shared.actors.elections().tell(new ElectionCoordinator.LeaderHeard());
     }
   }
 
@@ -48,8 +41,9 @@ final class LeaderNotifier {
       reportedTerm = core.term();
       reportedLeader = leader;
       Optional<Peer> peer =
-          leader.flatMap(id -> id.equals(core.self()) ? Optional.of(self) : addresses.peer(id));
-      actors.edge().accept(new LeaderChange(shard, core.term(), peer));
+          leader.flatMap(
+              id -> id.equals(core.self()) ? Optional.of(shared.self) : addresses.peer(id));
+      shared.actors.edge().accept(new LeaderChange(shared.shard, core.term(), peer));
     }
   }
 

@@ -27,6 +27,6 @@ public record LogPage(Status status, List<Entry> entries) implements RemoteMessa
 
   /** The approximate size of the entries. */
   public long bytes() {
-    return entries.stream().mapToLong(Entry::bytes).sum();
+    return Entry.totalBytes(entries);
   }
 }

@@ -7,12 +7,9 @@ import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.ReplicaIdentity;
-import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.log.Peer;
-import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.maintenance.IndexSkips;
 import dev.memdi.raft.maintenance.MaintenancePlan;
-import dev.memdi.raft.storage.InitialState;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -22,29 +19,20 @@ import org.slf4j.Logger;
 final class MaintenanceExecutor {
   private final MaintenancePlan plan;
   private final IndexSkips skips;
-  private final ShardBootstrap.InitialVoters initialVoters;
   private final Clock clock;
-  private final Peer self;
-  private final ReplicaRefs refs;
+  private final ReplicatorContext shared;
   private final CoreDriver driver;
   private final Logger logger;
   private long electedAt = RaftCore.NEVER;
   private long unknownSince = RaftCore.NEVER; // to leaders, without a sign of one since then
 
   MaintenanceExecutor(
-      ReplicaEnvironment environment,
-      ReplicaRefs refs,
-      InitialState initialState,
-      MaintenancePlan plan,
-      CoreDriver driver,
-      Logger logger) {
+      ReplicatorContext shared, MaintenancePlan plan, CoreDriver driver, Logger logger) {
     this.logger = logger;
     this.plan = plan;
-    this.skips = new IndexSkips(environment.revisions(), environment::cluster);
-    this.initialVoters = initialState.initialVoters();
-    this.self = new Peer(initialState.self(), environment.self().address());
-    this.refs = refs;
-    this.clock = environment.clock();
+    this.skips = new IndexSkips(shared.environment.revisions(), shared.environment::cluster);
+    this.shared = shared;
+    this.clock = shared.environment.clock();
     this.driver = driver;
   }
 
@@ -52,7 +40,8 @@ final class MaintenanceExecutor {
     driver.step(new Input.Heartbeat());
     driver.afterHeartbeat();
     for (Peer peer : plan.uninvited(core(), clock.nanos())) { // it may not know of the shard yet
-      refs.replica(peer).tell(new ShardReplica.Invite(initialVoters, self, peer.id()));
+      var invite = new ShardReplica.Invite(shared.initialVoters, shared.self, peer.id());
+      shared.refs.replica(peer).tell(invite);
     }
     plan.forgotten(core()).forEach(this::dismiss);
     manage();
@@ -107,13 +96,13 @@ final class MaintenanceExecutor {
 
   /** Informs a node that its replica was removed. */
   private void dismiss(Peer node) {
-    refs.replica(node)
-        .tell(new ShardReplica.Dismiss(node.id(), initialVoters.lineage(), core().term()));
+    var notice = new ShardReplica.Dismiss(node.id(), shared.lineage, core().term());
+    shared.refs.replica(node).tell(notice);
   }
 
   void askedIfNeeded(Peer node) {
     if (plan.isCompleteWithout(node.id(), core(), clock.nanos())) {
-      refs.replica(node).tell(new ShardReplica.NotNeeded(node.id()));
+      shared.refs.replica(node).tell(new ShardReplica.NotNeeded(node.id()));
     }
   }
 
@@ -157,7 +146,7 @@ final class MaintenanceExecutor {
         && MaintenancePlan.isTransferring(core())) {
       logger.info(
           "{}: hands over to {}, because {}",
-          Keyspaces.nameOf(refs.shard()),
+          Keyspaces.nameOf(shared.shard),
           to.name(),
           reason.apply(to));
     }

@@ -5,7 +5,6 @@ import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.Member;
 import dev.memdi.raft.environment.ReplicaEnvironment;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import org.slf4j.Logger;
@@ -48,7 +47,7 @@ final class MajorityLossDetector {
     }
     if (!voters.meetsEveryMajority(id -> !suspects.contains(id))) {
       told = true;
-      List<NodeId> members = new ArrayList<>(voters.members().stream().map(Member::id).toList());
+      List<NodeId> members = voters.members().stream().map(Member::id).toList();
       log.error(
           "{}: lost its majority: {} crashed and may lack writes that they acknowledged. {}",
           Keyspaces.nameOf(shard),

@@ -15,13 +15,7 @@ final class MessageSize {
 
   static int of(Message message) {
     return switch (message) {
-      case Message.Append append -> {
-        int bytes = SMALL;
-        for (Entry entry : append.entries()) {
-          bytes += entry.bytes();
-        }
-        yield bytes;
-      }
+      case Message.Append append -> SMALL + (int) Entry.totalBytes(append.entries());
       case Message.SnapshotChunk chunk -> SMALL + chunk.bytes().length();
       case Message.Offer _, Message.ToLeader _, Message.AskCatchUpIndex _ -> SMALL;
       case Message.CatchUpIndex _, Message.SaveClaim _, Message.CampaignNow _ -> SMALL;

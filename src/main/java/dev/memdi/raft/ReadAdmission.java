@@ -10,11 +10,12 @@ import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.RequestCounter;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.Store;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
  * Decides where a read or a request for a snapshot goes: to the {@link RequestBatcher}, to the
@@ -24,33 +25,24 @@ final class ReadAdmission {
   /** An open snapshot may double the memory of the table, if every key changes meanwhile. */
   static final int MAX_EXPORTS = 4;
 
-  private final ActorContext<Replicator.Command> context;
+  private final ReplicatorContext shared;
   private final ReplicaEnvironment environment;
   private final int shard;
   private final ActorRef<Store.Command> store;
   private final PublishedTable table;
   private final CoreDriver driver;
   private final RequestBatcher batcher;
-  private final RequestCounter requests;
   private final BackPressure pressure;
   private boolean exportsFromHeap;
 
-  ReadAdmission(
-      ActorContext<Replicator.Command> context,
-      ReplicaEnvironment environment,
-      int shard,
-      ReplicaActors actors,
-      CoreDriver driver,
-      RequestBatcher batcher,
-      RequestCounter requests) {
-    this.context = context;
-    this.environment = environment;
-    this.shard = shard;
-    this.store = actors.store();
-    this.table = actors.publishedTable();
+  ReadAdmission(ReplicatorContext shared, CoreDriver driver, RequestBatcher batcher) {
+    this.shared = shared;
+    this.environment = shared.environment;
+    this.shard = shared.shard;
+    this.store = shared.actors.store();
+    this.table = shared.actors.publishedTable();
     this.driver = driver;
     this.batcher = batcher;
-    this.requests = requests;
     this.pressure = driver.pressure();
   }
 
@@ -63,28 +55,19 @@ final class ReadAdmission {
     for (NumberedRead one : read.reads()) {
       count += RequestCounter.weight(one.read());
     }
-    requests.add(count);
+    shared.requests.add(count);
     batcher.read(new ReadQueue.OfEdge(read, pressure.reads, environment.clock().nanos()));
   }
 
   /** Starts to export a snapshot as soon as a linearizable read is allowed. */
   void openSnapshot(Replicator.OpenSnapshot request) {
-    batcher.read(
-        new ReadQueue.Waiting() {
-          @Override
-          public void serve(ActorRef<Store.Command> store, long shardTime) {
-            export(request, shardTime);
-          }
-
-          @Override
-          public void reject(LongFunction<RejectedBurst> rejection) {
-            request.rejectTo().tell(rejection.apply(request.number()));
-          }
-        });
+    whenCurrent(
+        shardTime -> export(request, shardTime),
+        rejection -> request.rejectTo().tell(rejection.apply(request.number())));
   }
 
   private void export(Replicator.OpenSnapshot request, long shardTime) {
-    if (context.getChildren().size() >= MAX_EXPORTS) { // a replicator has no other children
+    if (shared.actor.getChildren().size() >= MAX_EXPORTS) { // a replicator has no other children
       request.rejectTo().tell(new RejectedBurst(shard, request.number(), new Reason.Busy()));
       return;
     }
@@ -92,11 +75,11 @@ final class ReadAdmission {
       exportsFromHeap = true;
       var _ = pressure.memory.countExports(table.footprint());
     }
-    context.spawnAnonymous(
+    shared.actor.spawnAnonymous(
         SnapshotExporter.create(
             environment.sender(),
             environment.raft().snapshot().chunkBytes(),
-            new SnapshotExporter.Origin(driver.lineage(), driver.core().term(), shardTime),
+            new SnapshotExporter.Origin(shared.lineage, driver.core().term(), shardTime),
             environment.stores().isPresent()
                 ? SnapshotExporter.MAX_AGE_WITH_ENGINE
                 : SnapshotExporter.MAX_AGE,
@@ -112,13 +95,13 @@ final class ReadAdmission {
     if (!exportsFromHeap) {
       return;
     }
-    if (context.getChildren().isEmpty()) {
+    if (shared.actor.getChildren().isEmpty()) {
       exportsFromHeap = false;
       pressure.memory.exportsEnded();
     } else if (!pressure.memory.countExports(table.footprint())) {
       var over =
           new SnapshotExporter.Over("the heap can't hold the values that have changed since");
-      context.getChildren().forEach(export -> export.unsafeUpcast().tell(over));
+      shared.actor.getChildren().forEach(export -> export.unsafeUpcast().tell(over));
     }
   }
 
@@ -129,7 +112,8 @@ final class ReadAdmission {
   void readLocal(Replicator.ReadLocal read) {
     boolean mayLackLoads = table.mayLackLoads();
     if (mayLackLoads && driver.core().isLeader()) {
-      readWhenCurrent(read);
+      // A leader may lack loads too, if it is new or deposed. The session retries rejected reads.
+      whenCurrent(_ -> readHere(read), _ -> {});
     } else if (driver.readPermit().servesLocalReads()
         && (driver.core().isLeader() || !(mayLackLoads || table.lifecycle().isLoading()))) {
       readHere(read);
@@ -141,18 +125,18 @@ final class ReadAdmission {
     }
   }
 
-  /** A leader may lack loads too, if it is new or deposed. */
-  private void readWhenCurrent(Replicator.ReadLocal local) {
+  /** Passes the shard time to {@code served} as soon as a linearizable read is allowed. */
+  private void whenCurrent(LongConsumer served, Consumer<LongFunction<RejectedBurst>> rejected) {
     batcher.read(
         new ReadQueue.Waiting() {
           @Override
           public void serve(ActorRef<Store.Command> store, long shardTime) {
-            readHere(local);
+            served.accept(shardTime);
           }
 
           @Override
           public void reject(LongFunction<RejectedBurst> rejection) {
-            // the session retries the reads
+            rejected.accept(rejection);
           }
         });
   }

@@ -241,11 +241,10 @@ final class RecoveringReplica extends Actor<ShardReplica.Command> {
       case ShardReplica.AtAnyTime asked -> replica.holdsNothing(asked);
       // meant for an earlier stage, or not for a replica that sends nothing yet
       case ShardReplica.BootstrapMessage _, ShardReplica.Invite _, ShardReplica.Dismiss _ -> this;
-      case ShardReplica.Established _, ShardReplica.Disposed _, ShardReplica.Discard _ -> this;
+      case ShardReplica.Established _, ShardReplica.Discard _ -> this;
       case ShardReplica.LogFailed _, ShardReplica.ConnectionLost _ -> this;
-      case ShardReplica.BootstrapDue _, ShardReplica.AskDue _ -> this;
-      case ShardReplica.LeaderAwaited _ -> this;
-      case ShardReplica.AskIfNeeded _, ShardReplica.NotNeeded _ -> this;
+      case ShardReplica.BootstrapDue _, ShardReplica.LeaderAwaited _ -> this;
+      case ShardReplica.AskIfNeeded _, ShardReplica.OfQuarantine _ -> this;
     };
   }
 

@@ -144,7 +144,7 @@ final class ReplicaContext {
   }
 
   /** Asks the other replicas: the shard's leader knows. */
-  void askIfQuarantinedIsNeeded() {
+  private void askIfQuarantinedIsNeeded() {
     for (ClusterView.Node node : view().nodes()) {
       Peer peer = new Peer(node.id(), node.address());
       if (node.reachable() && !peer.equals(environment.self())) {
@@ -153,9 +153,12 @@ final class ReplicaContext {
     }
   }
 
-  void notNeeded(ShardReplica.NotNeeded told) {
-    if (isForMe(told.to())) {
-      deleteQuarantined();
+  void handle(ShardReplica.OfQuarantine command) {
+    switch (command) {
+      case ShardReplica.AskDue _ -> askIfQuarantinedIsNeeded();
+      case ShardReplica.NotNeeded told when isForMe(told.to()) -> deleteQuarantined();
+      case ShardReplica.NotNeeded _ -> {}
+      case ShardReplica.Disposed disposed -> disposed(disposed.told());
     }
   }
 
@@ -250,7 +253,7 @@ final class ReplicaContext {
   ActorRef<Replicator.Command> replicator() {
     if (replicator.isEmpty()) {
       replicator =
-          Optional.of(spawn(Replicator.create(environment, shard, logName(), refs), "replicator"));
+          Optional.of(spawn(Replicator.create(environment, logName(), refs), "replicator"));
     }
     return replicator.get();
   }

@@ -8,7 +8,6 @@ import dev.memdi.api.codec.NumberedRead;
 import dev.memdi.cluster.actor.Actor;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.durable.DurableLog;
-import dev.memdi.durable.journal.RetainedSegments;
 import dev.memdi.raft.ShardReplica.Erase;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Message;
@@ -17,20 +16,15 @@ import dev.memdi.raft.core.VoteRequest;
 import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.raft.environment.ReplicaEnvironment;
-import dev.memdi.raft.environment.RequestCounter;
 import dev.memdi.raft.maintenance.MaintenancePlan;
-import dev.memdi.raft.storage.Flusher;
 import dev.memdi.raft.storage.InitialState;
-import dev.memdi.raft.storage.LogEvent;
 import dev.memdi.raft.storage.LogWriter;
 import dev.memdi.raft.storage.SnapshotNotSavedException;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.SnapshotAssembler;
 import dev.memdi.store.Store;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -125,12 +119,7 @@ public final class Replicator extends Actor<Replicator.Command> {
   record BeginTerm(long term, boolean transfer) implements Command {}
 
   record BecomeLeader(long term, List<NodeId> supporters, List<NodeId> suspects)
-      implements Command {
-    public BecomeLeader {
-      supporters = List.copyOf(supporters);
-      suspects = List.copyOf(suspects);
-    }
-  }
+      implements Command {}
 
   record TermSeen(long term) implements Command {}
 
@@ -165,15 +154,12 @@ public final class Replicator extends Actor<Replicator.Command> {
   /** Stops the replicator until the next {@link Start}. Its state is void. */
   record Suspend() implements Command {}
 
+  private final ReplicatorContext shared;
   private final int shard;
-  private final long lineage;
-  private final long runId;
-  private final ActorRef<ShardSnapshot> capturedTo;
   private final AdmissionStatus admission;
   private final ReplicaActors actors;
   private final Behavior<Command> idle; // the behavior without a replica
   private final MaintenancePlan plan;
-  private final Optional<LogWriter> log;
   private final CoreDriver driver;
   private final RequestBatcher batcher;
   private final WriteAdmission writeAdmission;
@@ -185,19 +171,16 @@ public final class Replicator extends Actor<Replicator.Command> {
   private Replicator(
       ActorContext<Command> context,
       ReplicaEnvironment environment,
-      int shard,
       String logName,
       ReplicaRefs refs,
       Start start) {
     super(context);
     InitialState initialState = start.initialState();
-    this.idle = create(environment, shard, logName, refs);
-    this.shard = shard;
+    this.idle = create(environment, logName, refs);
+    this.shared = new ReplicatorContext(context, environment, logName, refs, start);
+    this.shard = shared.shard;
     this.admission = AdmissionStatus.of(context.getSystem());
-    this.lineage = initialState.initialVoters().lineage();
     this.actors = start.actors();
-    this.runId = start.runId();
-    Executor thread = task -> tellSelf(new Resume(runId, task));
     this.plan =
         new MaintenancePlan(
             environment::cluster,
@@ -205,78 +188,14 @@ public final class Replicator extends Actor<Replicator.Command> {
             shard,
             environment.self().id(),
             replica -> environment.unreadyIndexes().has(shard, replica));
-    var writes =
-        new WriteQueue(
-            shard,
-            environment.raft().pendingBytes(),
-            environment.sender(),
-            actors.publishedTable());
-    var reads = new ReadQueue();
-    this.log = actors.log().map(ref -> logWriter(ref, environment, logName, start, thread));
-    this.capturedTo = context.messageAdapter(ShardSnapshot.class, Captured::new);
-    this.driver =
-        new CoreDriver(
-            environment,
-            refs,
-            start,
-            writes,
-            reads,
-            log,
-            new SnapshotTransfer(
-                shard, environment, actors.transfers(), thread, context.getSystem()),
-            new BackPressure(environment, actors, thread),
-            thread,
-            capturedTo,
-            this::runLater,
-            context.getLog());
-    this.batcher = new RequestBatcher(context, environment, shard, writes, reads, log, driver);
-    var requests = new RequestCounter(actors.reads()::served);
-    this.writeAdmission =
-        new WriteAdmission(context, environment, shard, actors, driver, batcher, requests);
-    this.readAdmission =
-        new ReadAdmission(context, environment, shard, actors, driver, batcher, requests);
-    this.maintenance =
-        new MaintenanceExecutor(environment, refs, initialState, plan, driver, context.getLog());
-    this.busy = new BusyReports(environment, shard, driver, actors.publishedTable(), thread);
+    this.driver = new CoreDriver(shared, initialState, context.getLog());
+    this.batcher = new RequestBatcher(shared, driver);
+    this.writeAdmission = new WriteAdmission(shared, driver, batcher);
+    this.readAdmission = new ReadAdmission(shared, driver, batcher);
+    this.maintenance = new MaintenanceExecutor(shared, plan, driver, context.getLog());
+    this.busy = new BusyReports(shared, driver);
     actors.reads().open(actors.publishedTable());
     initialState.snapshot().ifPresent(driver::install);
-  }
-
-  private LogWriter logWriter(
-      ActorRef<DurableLog.Command<LogEvent>> ref,
-      ReplicaEnvironment environment,
-      String logName,
-      Start start,
-      Executor thread) {
-    return new LogWriter(
-        ref,
-        context.messageAdapter(DurableLog.Reply.class, Logged::new),
-        RetainedSegments.by(logName, context.getSystem().classicSystem()),
-        environment,
-        shard,
-        start.initialState(),
-        start.runId(),
-        flusher(environment, start, thread));
-  }
-
-  private void runLater(Duration delay, Runnable task) {
-    var _ = context.scheduleOnce(delay, context.getSelf(), new Resume(runId, task));
-  }
-
-  private static Optional<Flusher> flusher(
-      ReplicaEnvironment environment, Start start, Executor thread) {
-    ReplicaActors actors = start.actors();
-    return environment
-        .stores()
-        .map(stores ->
-            new Flusher(
-                actors.publishedTable(),
-                actors.store(),
-                actors.flushes().orElseThrow(),
-                thread,
-                stores.rules(),
-                environment.memory()::isDiskFullHere,
-                start.initialState().snapshot().isPresent()));
   }
 
   /**
@@ -285,10 +204,10 @@ public final class Replicator extends Actor<Replicator.Command> {
    * new actor with that path.
    */
   static Behavior<Command> create(
-      ReplicaEnvironment environment, int shard, String logName, ReplicaRefs refs) {
+      ReplicaEnvironment environment, String logName, ReplicaRefs refs) {
     return Behaviors.receive((context, message) ->
         message instanceof Start start
-            ? new Replicator(context, environment, shard, logName, refs, start)
+            ? new Replicator(context, environment, logName, refs, start)
             : Behaviors.same());
   }
 
@@ -336,7 +255,7 @@ public final class Replicator extends Actor<Replicator.Command> {
       case TermSeen m -> driver.step(new Input.TermSeen(m.term()));
       case ShardTimeSeen m -> driver.step(new Input.ShardTimeSeen(m.shardTime()));
       case Captured m -> driver.captured(m.snapshot());
-      case Resume m when m.runId() == runId -> {
+      case Resume m when m.runId() == shared.runId -> {
         m.task().run();
         driver.resume();
       }
@@ -367,8 +286,8 @@ public final class Replicator extends Actor<Replicator.Command> {
   }
 
   private void viewChanged(ShardReplica.ViewChanged changed) {
+    shared.view = changed.view();
     batcher.viewChanged(changed.view());
-    driver.turns().viewChanged(changed.view());
     driver.retention().lags().viewChanged(changed.view());
     maintenance.viewChanged(changed);
   }
@@ -398,7 +317,7 @@ public final class Replicator extends Actor<Replicator.Command> {
   private Behavior<Command> settle(ActorRef<ShardReplica.Settled> replyTo) {
     actors.reads().close();
     settledTo = Optional.of(replyTo);
-    log.ifPresent(writer -> writer.settle(actors.publishedTable().isBusy()));
+    shared.log.ifPresent(writer -> writer.settle(actors.publishedTable().isBusy()));
     writeRest();
     return Behaviors.receiveMessage(this::whileSettling);
   }
@@ -408,13 +327,13 @@ public final class Replicator extends Actor<Replicator.Command> {
       reportSettled(); // the log or the engine has failed: this stop is like a crash
       return end();
     }
-    if (command instanceof Captured captured && log.isPresent()) {
-      log.get().captured(captured.snapshot(), driver.core());
+    if (command instanceof Captured captured && shared.log.isPresent()) {
+      shared.log.get().captured(captured.snapshot(), driver.core());
       writeRest();
     }
-    if (command instanceof Logged logged && log.isPresent()) {
+    if (command instanceof Logged logged && shared.log.isPresent()) {
       try {
-        var _ = log.get().durable(logged.reply());
+        var _ = shared.log.get().durable(logged.reply());
         writeRest();
       } catch (SnapshotNotSavedException e) {
         reportSettled(); // nothing more is written: this stop is like a crash
@@ -424,13 +343,13 @@ public final class Replicator extends Actor<Replicator.Command> {
   }
 
   private void writeRest() {
-    if (log.isPresent() && log.get().wantsLastSnapshot()) {
-      actors.store().tell(new Store.Capture(capturedTo, false));
+    if (shared.log.isPresent() && shared.log.get().wantsLastSnapshot()) {
+      actors.store().tell(new Store.Capture(shared.capturedTo, false));
     }
-    while (log.flatMap(LogWriter::writeNext).isPresent()) {
+    while (shared.log.flatMap(LogWriter::writeNext).isPresent()) {
       // a batch without changes; the effects that waited for it are dropped
     }
-    if (log.map(LogWriter::isIdle).orElse(true)) {
+    if (shared.log.map(LogWriter::isIdle).orElse(true)) {
       reportSettled();
     }
   }
@@ -444,7 +363,7 @@ public final class Replicator extends Actor<Replicator.Command> {
   private void receive(FromPeer m) {
     RaftCore core = driver.core();
     if (!core.rules().isMeantFor(m.to(), core.self())
-        || m.lineage() != lineage
+        || m.lineage() != shared.lineage
         || !admission.mayHear(m.from().address())) {
       return;
     }

@@ -12,9 +12,7 @@ import dev.memdi.raft.maintenance.MaintenancePlan;
 import dev.memdi.raft.request.AskedFollowers;
 import dev.memdi.raft.storage.LogWriter;
 import java.time.Duration;
-import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
  * Collects admitted requests while the replica is busy, and passes them to its core as one step.
@@ -22,39 +20,27 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * GroupCommit}.
  */
 final class RequestBatcher {
-  private final ActorContext<Replicator.Command> context;
+  private final ReplicatorContext shared;
   private final ReplicaEnvironment environment;
-  private final int shard;
   private final WriteQueue writes;
   private final ReadQueue reads;
-  private final Optional<LogWriter> log;
   private final CoreDriver driver;
   private final BackPressure pressure;
   private final AskedFollowers followers = new AskedFollowers();
   private final GroupCommit.Member group;
-  private ClusterView view = ClusterView.EMPTY;
   private boolean lingers; // its writes wait for the next group
   private long proposedAt = RaftCore.NEVER;
   private boolean deferring; // its timer runs
   private boolean flushing;
 
-  RequestBatcher(
-      ActorContext<Replicator.Command> context,
-      ReplicaEnvironment environment,
-      int shard,
-      WriteQueue writes,
-      ReadQueue reads,
-      Optional<LogWriter> log,
-      CoreDriver driver) {
-    this.context = context;
-    this.environment = environment;
-    this.shard = shard;
-    this.writes = writes;
-    this.reads = reads;
-    this.log = log;
+  RequestBatcher(ReplicatorContext shared, CoreDriver driver) {
+    this.shared = shared;
+    this.environment = shared.environment;
+    this.writes = shared.writes;
+    this.reads = shared.reads;
     this.driver = driver;
     this.pressure = driver.pressure();
-    ActorRef<Replicator.Command> self = context.getSelf();
+    ActorRef<Replicator.Command> self = shared.actor.getSelf();
     this.group = environment.groups().join(() -> self.tell(new Replicator.Flush()));
   }
 
@@ -124,14 +110,6 @@ final class RequestBatcher {
     }
   }
 
-  ClusterView view() {
-    return view;
-  }
-
-  boolean hasQueuedWrites() {
-    return !writes.isEmpty();
-  }
-
   boolean takesWrites() {
     return core().isLeader() && !MaintenancePlan.isTransferring(core());
   }
@@ -149,7 +127,7 @@ final class RequestBatcher {
   private void flushLater() {
     if (!flushing) {
       flushing = true;
-      context.getSelf().tell(new Replicator.Flush()); // behind the requests in the mailbox
+      shared.actor.getSelf().tell(new Replicator.Flush()); // behind the requests in the mailbox
     }
   }
 
@@ -193,18 +171,15 @@ final class RequestBatcher {
       deferring = true;
       Duration due = HeartbeatSchedule.untilMultiple(interval, now); // with all other shards
 
-      var _ = context.scheduleOnce(due, context.getSelf(), new Replicator.SendDeferred());
+      var _ = shared.actor.scheduleOnce(due, shared.actor.getSelf(), new Replicator.SendDeferred());
     }
   }
 
   /** The majority that gets entries at once could include that voter, and would wait for it. */
   private boolean hasSickVoter() {
-    return !view.sick().isEmpty()
-        && core().configuration().voters().stream().anyMatch(it -> view.isSick(it.id().name()));
-  }
-
-  void reportProgress() {
-    writes.reportProgress();
+    return !shared.view.sick().isEmpty()
+        && core().configuration().voters().stream()
+            .anyMatch(it -> shared.view.isSick(it.id().name()));
   }
 
   void sendDeferred() {
@@ -214,8 +189,7 @@ final class RequestBatcher {
 
   /** The catalog's followers have no session to answer, so they get no offers. */
   void viewChanged(ClusterView view) {
-    this.view = view;
-    if (shard < Keyspaces.SYSTEM_SHARD) {
+    if (shared.shard < Keyspaces.SYSTEM_SHARD) {
       followers.viewChanged(view);
     }
   }
@@ -225,7 +199,8 @@ final class RequestBatcher {
    * which may be the slowest.
    */
   private long pendingBytes() {
-    return core().log().bytesAfter(core().commit()) + log.map(LogWriter::waitingBytes).orElse(0L);
+    return core().log().bytesAfter(core().commit())
+        + shared.log.map(LogWriter::waitingBytes).orElse(0L);
   }
 
   RejectedBurst rejection(long number) {

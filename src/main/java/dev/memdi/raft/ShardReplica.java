@@ -63,7 +63,7 @@ public final class ShardReplica {
   public record AskIfNeeded(Peer from, NodeId to) implements Command, RemoteMessage {}
 
   /** The shard is complete without the log that the node {@code to} has quarantined. */
-  public record NotNeeded(NodeId to) implements Command, RemoteMessage {}
+  public record NotNeeded(NodeId to) implements OfQuarantine, RemoteMessage {}
 
   /** The replica with that identity was removed from the members. */
   record Discard(NodeId removed) implements Command {}
@@ -71,7 +71,10 @@ public final class ShardReplica {
   /** The replica is a voter, and the change that made it one is committed. */
   record Established() implements Command {}
 
-  record Disposed(DamagedLog.Disposed told) implements Command {}
+  /** Commands about the quarantined log. Blank and active replicas handle them alike. */
+  sealed interface OfQuarantine extends Command {}
+
+  record Disposed(DamagedLog.Disposed told) implements OfQuarantine {}
 
   /** Commands that are answered in every stage of a replica. */
   sealed interface AtAnyTime extends Command {}
@@ -150,7 +153,7 @@ public final class ShardReplica {
   /** The snapshot at the start of the log with that state is loaded. */
   record Loaded(DurableState state, ShardSnapshot snapshot) implements OfRecovery {}
 
-  record AskDue() implements Command {}
+  record AskDue() implements OfQuarantine {}
 
   record TryAgain() implements OfRecovery {}
 

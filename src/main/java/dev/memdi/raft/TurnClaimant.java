@@ -1,6 +1,5 @@
 package dev.memdi.raft;
 
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.Message.SaveClaim;
@@ -12,11 +11,10 @@ import java.util.function.BiConsumer;
 
 /** Sends and receives the claims of one replica, for its node's {@link SaveTurns}. */
 final class TurnClaimant {
+  private final ReplicatorContext shared;
   private final ReplicaEnvironment environment;
-  private final int shard;
   private final BiConsumer<NodeId, Message> sender;
-  private final Runnable timer;
-  private ClusterView view = ClusterView.EMPTY;
+  private final Runnable review;
   private SaveClaim.State state = SaveClaim.State.IDLE;
   private long ticket;
   private long listensSince;
@@ -24,29 +22,22 @@ final class TurnClaimant {
   private boolean timerRuns;
 
   /**
-   * @param timer calls {@link #timerFired} after {@link SaveTurns#INTERVAL}
+   * @param review runs {@link SaveTurns#INTERVAL} after a claim
    */
-  TurnClaimant(
-      ReplicaEnvironment environment,
-      int shard,
-      BiConsumer<NodeId, Message> sender,
-      Runnable timer) {
-    this.environment = environment;
-    this.shard = shard;
+  TurnClaimant(ReplicatorContext shared, BiConsumer<NodeId, Message> sender, Runnable review) {
+    this.shared = shared;
+    this.environment = shared.environment;
     this.sender = sender;
-    this.timer = timer;
+    this.review = review;
   }
 
-  void viewChanged(ClusterView next) {
-    view = next;
-  }
-
-  void timerFired() {
+  private void timerFired() {
     timerRuns = false;
+    review.run();
   }
 
   void heard(NodeId from, SaveClaim claim) {
-    var heard = new SaveTurns.Heard(from.name(), shard, claim, environment.clock().nanos());
+    var heard = new SaveTurns.Heard(from.name(), shared.shard, claim, environment.clock().nanos());
     environment.turns().updateAndGet(turns -> turns.with(heard));
   }
 
@@ -75,13 +66,13 @@ final class TurnClaimant {
     var claim = new SaveClaim(core.term(), state, ticket);
     heard(core.self(), claim);
     for (Member voter : core.configuration().voters()) {
-      if (!voter.id().equals(core.self()) && view.named(voter.id().name()).isPresent()) {
+      if (!voter.id().equals(core.self()) && shared.view.named(voter.id().name()).isPresent()) {
         sender.accept(voter.id(), claim);
       }
     }
     if (!timerRuns) {
       timerRuns = true;
-      timer.run();
+      shared.runLater(SaveTurns.INTERVAL, this::timerFired);
     }
   }
 }

@@ -13,7 +13,6 @@ import dev.memdi.memory.MemoryAccount;
 import dev.memdi.raft.RejectedBurst.Reason;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.environment.ReplicaEnvironment;
-import dev.memdi.raft.environment.RequestCounter;
 import dev.memdi.raft.request.SeenBursts;
 import dev.memdi.store.BurstDryRun;
 import dev.memdi.store.PublishedTable;
@@ -26,7 +25,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
  * Decides whether a write of an edge enters the {@link RequestBatcher}, is rejected, or is marked
@@ -53,14 +51,13 @@ final class WriteAdmission {
   /** A write that waits for eviction, or for the store to apply the index {@code awaited}. */
   private record Delayed(Replicator.Write write, long since, long awaited) {}
 
-  private final ActorContext<Replicator.Command> context;
+  private final ReplicatorContext shared;
   private final ReplicaEnvironment environment;
   private final int shard;
   private final ActorRef<Store.Command> store;
   private final PublishedTable table;
   private final CoreDriver driver;
   private final RequestBatcher batcher;
-  private final RequestCounter requests;
   private final ShardPressure eviction;
   private final SeenBursts execs = new SeenBursts();
   private final Deque<Delayed> delayed = new ArrayDeque<>();
@@ -73,24 +70,16 @@ final class WriteAdmission {
   private boolean isRecovering; // until the first write: the node may be fuller than it has counted
   private boolean evicted; // whether the policy did so at the last heartbeat
 
-  WriteAdmission(
-      ActorContext<Replicator.Command> context,
-      ReplicaEnvironment environment,
-      int shard,
-      ReplicaActors actors,
-      CoreDriver driver,
-      RequestBatcher batcher,
-      RequestCounter requests) {
-    this.context = context;
-    this.environment = environment;
-    this.shard = shard;
+  WriteAdmission(ReplicatorContext shared, CoreDriver driver, RequestBatcher batcher) {
+    this.shared = shared;
+    this.environment = shared.environment;
+    this.shard = shared.shard;
     this.isRecovering = shard < Keyspaces.SYSTEM_SHARD;
-    this.store = actors.store();
-    this.table = actors.publishedTable();
+    this.store = shared.actors.store();
+    this.table = shared.actors.publishedTable();
     this.driver = driver;
     this.memory = driver.pressure().memory;
     this.batcher = batcher;
-    this.requests = requests;
     this.eviction =
         new ShardPressure(
             shard,
@@ -100,7 +89,7 @@ final class WriteAdmission {
     table.evictOn(eviction);
     boolean isLogged = shard < Keyspaces.SYSTEM_SHARD && environment.log().isPresent();
     environment.memory().share(shard).logged(isLogged);
-    environment.listener().counting(shard, requests);
+    environment.listener().counting(shard, shared.requests);
     environment.listener().limitedBy(shard, environment.use());
   }
 
@@ -165,7 +154,7 @@ final class WriteAdmission {
 
   private boolean isCopying() {
     long lastIndex = driver.core().log().lastIndex();
-    if (lastCopy == QUEUED && !batcher.hasQueuedWrites()) {
+    if (lastCopy == QUEUED && shared.writes.isEmpty()) {
       lastCopy = lastIndex;
     }
     return lastCopy == QUEUED || table.appliedIndex() < Math.min(lastCopy, lastIndex);
@@ -230,11 +219,11 @@ final class WriteAdmission {
 
     if (!delayed.isEmpty() && !readmitting) {
       readmitting = true;
-      ActorRef<Replicator.Command> self = context.getSelf();
+      ActorRef<Replicator.Command> self = shared.actor.getSelf();
       if (admission != Admission.WAIT && delayed.element().awaited <= driver.passedToStore()) {
         store.tell(new Store.Run(() -> self.tell(new Replicator.Readmit())));
       } else {
-        var _ = context.scheduleOnce(READMIT_AFTER, self, new Replicator.Readmit());
+        var _ = shared.actor.scheduleOnce(READMIT_AFTER, self, new Replicator.Readmit());
       }
     }
   }
@@ -272,7 +261,7 @@ final class WriteAdmission {
     }
     if (bytes >= LARGE_ENTRIES && now - largeMovedAt < bytes * NANOS_PER_STORED_BYTE) {
       movedAt = now;
-      batcher.reportProgress();
+      shared.writes.reportProgress();
     }
   }
 
@@ -306,7 +295,7 @@ final class WriteAdmission {
         environment.coordinator().arrived(write.burst(), shardTime, write.replyTo());
       }
     } else if (batcher.write(write, !isCapacityLimited())) {
-      requests.add(write.burst().count());
+      shared.requests.add(write.burst().count());
       lastCopy = mayCopy(write) ? QUEUED : lastCopy;
     } else {
       rejectAsBusy(write);
@@ -391,6 +380,6 @@ final class WriteAdmission {
         && bytes <= MAX_DRY_RUN
         && !memory.isHuge(bytes)
         && BurstContent.of(burst) == BurstContent.PLAIN
-        && Feature.OMITTED_WRITES.isIn(batcher.view());
+        && Feature.OMITTED_WRITES.isIn(shared.view);
   }
 }

@@ -17,6 +17,7 @@ import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Payload;
 import dev.memdi.raft.environment.GroupCommit;
+import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.store.CommittedEntry;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.transaction.TransactionCodec;
@@ -74,11 +75,11 @@ final class WriteQueue {
   private long mayLockUntil; // no later entry of the log can have a lock
   private long releaseAt; // the last entry that releases a lock or evicts, until it is committed
 
-  WriteQueue(int shard, long limit, MessageSender sender, PublishedTable table) {
+  WriteQueue(int shard, ReplicaEnvironment environment, PublishedTable table) {
     this.table = table;
-    this.sender = sender;
+    this.sender = environment.sender();
     this.shard = shard;
-    this.limit = limit;
+    this.limit = environment.raft().pendingBytes();
   }
 
   boolean isEmpty() {

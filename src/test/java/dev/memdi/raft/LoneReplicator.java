@@ -76,7 +76,7 @@ final class LoneReplicator {
             groups);
     memory = environment.memory();
     caches = environment.caches();
-    ref = kit.spawn(Replicator.create(environment, 0, "log", new ReplicaRefs(kit.system(), 0)));
+    ref = kit.spawn(Replicator.create(environment, "log", new ReplicaRefs(kit.system(), 0)));
     Optional<ActorRef<DurableLog.Command<LogEvent>>> log =
         withLog ? Optional.of(all.getRef().narrow()) : Optional.empty();
     ref.tell(

@@ -55,7 +55,7 @@ class OverdueLogTest {
 
   private void append(int bytes) {
     var entry = new Entry(1, 1, 0, new Payload.Commands(List.of(LoneReplicator.burst(bytes))));
-    var append = new Message.Append(1, 0, 0, List.of(entry), 1, 10, 0);
+    var append = new Message.Append(1, 0, 0, List.of(entry), 1, 10, 0, 0);
     writer.write(
         blank.core().step(0, new Input.Received(Stage.OTHER.id(), append)), Optional.empty());
   }

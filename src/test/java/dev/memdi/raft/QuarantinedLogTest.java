@@ -159,7 +159,7 @@ class QuarantinedLogTest {
                 Stage.SELF.id(),
                 INITIAL_VOTERS.lineage(),
                 new Message.Append(
-                    3, previous, previous == 0 ? 0 : 3, List.of(entry), commit, 0, 0)));
+                    3, previous, previous == 0 ? 0 : 3, List.of(entry), commit, 0, 0, 0)));
   }
 
   @Test

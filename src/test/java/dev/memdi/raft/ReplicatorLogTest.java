@@ -15,6 +15,7 @@ import dev.memdi.memory.ChildAccount;
 import dev.memdi.memory.Use;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.DurableState;
+import dev.memdi.raft.core.Effect;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.RaftCore;
@@ -131,7 +132,7 @@ class ReplicatorLogTest {
     return replicator.from(
         Stage.OTHER,
         new Message.Append(
-            1, index - 1, index == 1 ? 0 : 1, List.of(entry(index)), 0, index * 10, 0));
+            1, index - 1, index == 1 ? 0 : 1, List.of(entry(index)), 0, index * 10, 0, 0));
   }
 
   private Replicator.FromPeer appended(long index) {
@@ -186,7 +187,8 @@ class ReplicatorLogTest {
     assertThat(only(ElectionCoordinator.VoteDecided.class, done(append)))
         .containsExactly(
             new ElectionCoordinator.VoteDecided(
-                Stage.OTHER, voteRequest, false, true, true, 1, OptionalLong.empty()));
+                Stage.OTHER,
+                new Effect.Answer(voteRequest, false, true, true, 1, OptionalLong.empty())));
   }
 
   @Test
@@ -259,7 +261,7 @@ class ReplicatorLogTest {
   void heartbeatIsAnsweredWithoutAcknowledgementWhileTheLogWrites() {
     done(appends(replicator.tell(append(1))).getFirst()); // and so is the term
     DurableLog.Append<LogEvent> second = appends(replicator.tell(append(2))).getFirst();
-    Message.Append beat = new Message.Append(1, 2, 1, List.of(), 0, 99, 0);
+    Message.Append beat = new Message.Append(1, 2, 1, List.of(), 0, 99, 0, 0);
 
     List<Object> heard = replicator.tell(replicator.from(Stage.OTHER, beat));
 
@@ -314,7 +316,7 @@ class ReplicatorLogTest {
 
     List<Entry> entries =
         LongStream.rangeClosed(1, BASE.index()).mapToObj(ReplicatorLogTest::entry).toList();
-    var append = new Message.Append(1, 0, 0, entries, BASE.index(), 10, 0);
+    var append = new Message.Append(1, 0, 0, entries, BASE.index(), 10, 0, 0);
     replicator.tell(replicator.from(Stage.OTHER, append));
 
     assertThat(snapshots.used()).isZero();
@@ -371,7 +373,7 @@ class ReplicatorLogTest {
   @Test
   void nobodyWaitsForARoutineSnapshot() {
     Entry large = new Entry(1, 1, 0, new Payload.Commands(List.of(LoneReplicator.burst(5 << 20))));
-    var append = new Message.Append(1, 0, 0, List.of(large), 1, 10, 0);
+    var append = new Message.Append(1, 0, 0, List.of(large), 1, 10, 0, 0);
     done(appends(replicator.tell(replicator.from(Stage.OTHER, append))).getFirst());
     logIsOld();
     List<Object> heard = replicator.tell(append(2));
@@ -465,7 +467,7 @@ class ReplicatorLogTest {
   void stopSavesASnapshotInPlaceOfALongLogIfThereIsTime(int logMib, long dataMib, boolean saves) {
     Entry large =
         new Entry(1, 1, 0, new Payload.Commands(List.of(LoneReplicator.burst(logMib << 20))));
-    var append = new Message.Append(1, 0, 0, List.of(large), 1, 10, 0);
+    var append = new Message.Append(1, 0, 0, List.of(large), 1, 10, 0, 0);
     done(appends(replicator.tell(replicator.from(Stage.OTHER, append))).getFirst());
     replicator.memory.share(0).changed(dataMib << 20);
 

@@ -58,7 +58,7 @@ class ReplicatorTest {
   private static final ShardBootstrap.InitialVoters ALONE = Stage.initialVoters(Stage.SELF);
   private static final ShardBootstrap.InitialVoters BOTH =
       Stage.initialVoters(Stage.SELF, Stage.OTHER);
-  private static final Message BEAT = new Message.Append(1, 0, 0, List.of(), 0, 0, 0);
+  private static final Message BEAT = new Message.Append(1, 0, 0, List.of(), 0, 0, 0, 0);
 
   private @Nullable LoneReplicator started;
 
@@ -169,7 +169,7 @@ class ReplicatorTest {
     ReplicaEnvironment environment = Stage.environment(KIT.system(), new Stage.HandClock(), 1);
     BehaviorTestKit<Replicator.Command> early =
         BehaviorTestKit.create(
-            Replicator.create(environment, 0, "log", new ReplicaRefs(KIT.system(), 0)));
+            Replicator.create(environment, "log", new ReplicaRefs(KIT.system(), 0)));
 
     early.run(replicator.write(1, 10));
 
@@ -538,7 +538,8 @@ class ReplicatorTest {
     long previous = entry.first() - 1;
     return replicator.from(
         Stage.OTHER,
-        new Message.Append(1, previous, Math.min(previous, 1), List.of(entry), entry.last(), 0, 0));
+        new Message.Append(
+            1, previous, Math.min(previous, 1), List.of(entry), entry.last(), 0, 0, 0));
   }
 
   @Test

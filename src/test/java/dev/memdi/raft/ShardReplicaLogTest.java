@@ -103,7 +103,7 @@ class ShardReplicaLogTest {
     LoneReplica replica = replica();
     assertThat(replica.awaitCreated(Duration.ZERO)).isEqualTo(EARLIER_ALL);
 
-    Message beat = new Message.Append(3, 0, 0, List.of(), 0, 0, 0);
+    Message beat = new Message.Append(3, 0, 0, List.of(), 0, 0, 0, 0);
     long lineage = EARLIER_ALL.lineage();
     replica.replicator().tell(new Replicator.FromPeer(Stage.OTHER, Stage.SELF.id(), lineage, beat));
     replica.replicator().tell(new Replicator.FromPeer(Stage.THIRD, EARLIER.id(), lineage, beat));
@@ -365,7 +365,7 @@ class ShardReplicaLogTest {
                 Stage.THIRD,
                 EARLIER.id(),
                 EARLIER_ALL.lineage(),
-                new Message.Append(3, 0, 0, List.of(), 0, 0, 0)));
+                new Message.Append(3, 0, 0, List.of(), 0, 0, 0, 0)));
     replica.await(new LeaderChange(0, 3, Optional.of(Stage.THIRD))::equals, Duration.ZERO);
 
     replica.await(LeaderChange.noReplica(0)::equals, Duration.ZERO, dismiss(EARLIER_ALL, 3));

@@ -50,8 +50,7 @@ final class DeferredEntries {
           || s.log.bytesAfter(progress.next() - 1) >= MAX_BYTES) {
         LeaderReplication.send(s, peer.getKey(), false);
       } else if (!streaming.deferred()) {
-        s.progress(
-            peer.getKey(), progress.in(new Progress.Mode.Streaming(streaming.movedAt(), true)));
+        s.mode(peer.getKey(), new Progress.Mode.Streaming(streaming.movedAt(), true));
       }
     }
   }

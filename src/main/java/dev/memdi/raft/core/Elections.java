@@ -27,9 +27,7 @@ final class Elections {
     } else if (preVote) {
       granted = voteRequest.term() > s.term && isUpToDate(s, voteRequest);
     } else {
-      if (s.rules.isSuperseded(s.term, voteRequest.term())) {
-        s.become(voteRequest.term(), Role.Follower.WITHOUT_LEADER);
-      }
+      termSeen(s, voteRequest.term());
       granted =
           voteRequest.term() == s.term
               && s.rules.mayVoteFor(voteRequest.candidate(), s.vote)

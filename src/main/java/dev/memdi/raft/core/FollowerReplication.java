@@ -26,21 +26,12 @@ final class FollowerReplication {
     s.become(message.term(), known.of(from));
     s.answeredLeaderAt = s.now;
     s.effect(new Effect.HeardLeader(from));
+    s.clock = s.clock.heard(message.shardTime(), s.term, s.now, s.parameters.drift());
     switch (message) {
-      case Message.Append append -> {
-        hearTime(s, append.shardTime());
-        append(s, from, append);
-      }
-      case Message.SnapshotChunk chunk -> {
-        hearTime(s, chunk.shardTime());
-        Snapshotting.receive(s, from, chunk);
-      }
+      case Message.Append append -> append(s, from, append);
+      case Message.SnapshotChunk chunk -> Snapshotting.receive(s, from, chunk);
     }
     TailRecovery.ask(s, from);
-  }
-
-  private static void hearTime(StepBuilder s, long shardTime) {
-    s.clock = s.clock.heard(shardTime, s.term, s.now, s.parameters.drift());
   }
 
   private static void append(StepBuilder s, NodeId from, Message.Append append) {

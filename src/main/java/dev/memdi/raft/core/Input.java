@@ -8,6 +8,9 @@ import java.util.List;
 
 /** An event that a replica reacts to. */
 public sealed interface Input {
+  /** The inputs that a replica ignores unless it leads. */
+  sealed interface ForLeader extends Input {}
+
   /** A message from a peer. */
   record Received(NodeId from, Message message) implements Input {}
 
@@ -21,7 +24,7 @@ public sealed interface Input {
    *     them
    */
   record Propose(List<Burst> bursts, List<NodeId> asked, boolean defers, List<NodeId> saving)
-      implements Input {
+      implements ForLeader {
     /** Writes that the leader answers, and sends to all followers at once. */
     public Propose(List<Burst> bursts) {
       this(bursts, List.of(), false, List.of());
@@ -29,7 +32,7 @@ public sealed interface Input {
   }
 
   /** A timer: the leader sends the entries that it has deferred. */
-  record SendDeferred() implements Input {}
+  record SendDeferred() implements ForLeader {}
 
   /**
    * Linearizable reads, which the caller knows by {@code token}.
@@ -41,16 +44,16 @@ public sealed interface Input {
   record Read(long token, long resumedAt, boolean conflicts) implements Input {}
 
   /** The leader skips the indices up to this one, unless its log has reached it. */
-  record SkipTo(long index) implements Input {}
+  record SkipTo(long index) implements ForLeader {}
 
   /** A timer: a leader sends heartbeats, and every replica checks its timeouts. */
   record Heartbeat() implements Input {}
 
   /** A large message is still in flight to {@code peer}, so nothing that it lacks is lost yet. */
-  record InTransit(NodeId peer) implements Input {}
+  record InTransit(NodeId peer) implements ForLeader {}
 
   /** Sends the commit index to all followers, also to those whose acknowledgement is in flight. */
-  record AnnounceCommit() implements Input {}
+  record AnnounceCommit() implements ForLeader {}
 
   /**
    * The log is durable up to {@code index}, an entry of {@code entryTerm}, as it was in {@code
@@ -88,29 +91,29 @@ public sealed interface Input {
   /** Another replica has heard that the shard time is at least this, in milliseconds. */
   record ShardTimeSeen(long shardTime) implements Input {}
 
-  record Change(MembershipChange change) implements Input {}
+  record Change(MembershipChange change) implements ForLeader {}
 
   /** Transfer leadership to {@code target}. */
-  record Transfer(NodeId target) implements Input {}
+  record Transfer(NodeId target) implements ForLeader {}
 
   /** The target of the current transfer, if there is one, will not become leader. */
-  record GiveUpTransfer() implements Input {}
+  record GiveUpTransfer() implements ForLeader {}
 
   /**
    * The snapshot that {@link Effect.TakeSnapshot} requested is ready.
    *
    * @param windows multiplies {@link Parameters#snapshotWindow} for this snapshot
    */
-  record SnapshotTaken(Log.Base base, int chunks, int windows) implements Input {}
+  record SnapshotTaken(Log.Base base, int chunks, int windows) implements ForLeader {}
 
   /** A member that lacks compacted entries after this index gets pages, and no snapshot. */
-  record OnDisk(long after) implements Input {}
+  record OnDisk(long after) implements ForLeader {}
 
   /** A part of the leader's log, which it has read from its disk in this term for that member. */
-  record SendPage(NodeId peer, Log page) implements Input {}
+  record SendPage(NodeId peer, Log page) implements ForLeader {}
 
   /** The entries after the leader's snapshot take too much memory. Its members start again. */
-  record GiveUpSnapshot() implements Input {}
+  record GiveUpSnapshot() implements ForLeader {}
 
   /**
    * The log up to {@code index} may be compacted.

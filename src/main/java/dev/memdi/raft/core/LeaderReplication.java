@@ -10,6 +10,8 @@ import java.util.List;
 
 /** The leader's part of log replication (Raft paper §5.3, thesis §10.2). */
 final class LeaderReplication {
+  private static final long NO_OFFER = 0;
+
   private LeaderReplication() {}
 
   static Progress unknown(StepBuilder s, long lastIndex) {
@@ -31,7 +33,7 @@ final class LeaderReplication {
    */
   static void propose(StepBuilder s, Input.Propose propose) {
     List<Burst> bursts = propose.bursts();
-    if (!s.leads() || s.leader().transfer().isPresent() || bursts.isEmpty()) {
+    if (s.leader().transfer().isPresent() || bursts.isEmpty()) {
       return;
     }
     List<Burst> gathered = new ArrayList<>();
@@ -61,7 +63,7 @@ final class LeaderReplication {
   }
 
   static void skipTo(StepBuilder s, long index) {
-    if (s.leads() && s.leader().transfer().isEmpty() && index > s.log.lastIndex()) {
+    if (s.leader().transfer().isEmpty() && index > s.log.lastIndex()) {
       append(s, new Payload.Skip(index - s.log.lastIndex()));
     }
   }
@@ -73,7 +75,7 @@ final class LeaderReplication {
     advanceCommit(s);
   }
 
-  private static void appendEntry(StepBuilder s, Payload payload) {
+  static void appendEntry(StepBuilder s, Payload payload) {
     s.append(new Entry(s.term, s.log.lastIndex() + 1, s.shardTime(), payload));
   }
 
@@ -97,32 +99,20 @@ final class LeaderReplication {
   }
 
   static void inTransit(StepBuilder s, NodeId peer) {
-    Progress progress = s.leads() ? s.leader().peers().get(peer) : null;
+    Progress progress = s.leader().peers().get(peer);
     if (progress != null) {
-      s.progress(
+      s.mode(
           peer,
-          progress.in(
-              switch (progress.mode()) {
-                case Progress.Mode.Probing probing -> probing;
-                case Progress.Mode.Streaming it ->
-                    new Progress.Mode.Streaming(s.now, it.deferred());
-                case Progress.Mode.Installing it ->
-                    new Progress.Mode.Installing(
-                        it.snapshotIndex(), it.acknowledged(), it.sent(), s.now);
-              }));
+          switch (progress.mode()) {
+            case Progress.Mode.Probing probing -> probing;
+            case Progress.Mode.Streaming it -> new Progress.Mode.Streaming(s.now, it.deferred());
+            case Progress.Mode.Installing it -> it.moved(it.acknowledged(), it.sent(), s.now);
+          });
     }
   }
 
   static void announceCommit(StepBuilder s) {
-    if (s.leads()) {
-      List.copyOf(s.leader().peers().keySet()).forEach(peer -> askAfterAll(s, peer));
-    }
-  }
-
-  static void sendDeferred(StepBuilder s) {
-    if (s.leads()) {
-      sendToAll(s, false);
-    }
+    List.copyOf(s.leader().peers().keySet()).forEach(peer -> askAfterAll(s, peer));
   }
 
   static void sendToAll(StepBuilder s, boolean evenIfEmpty) {
@@ -145,8 +135,7 @@ final class LeaderReplication {
     }
     boolean sent =
         switch (progress.mode()) {
-          case Progress.Mode.Installing installing ->
-              Snapshotting.sendChunks(s, peer, progress, installing);
+          case Progress.Mode.Installing installing -> Snapshotting.sendChunks(s, peer, installing);
           case Progress.Mode.Probing probing ->
               !lacksCompacted && probe(s, peer, progress, probing, evenIfEmpty);
           case Progress.Mode.Streaming streaming ->
@@ -196,7 +185,7 @@ final class LeaderReplication {
     }
     boolean large = !entries.isEmpty() && entries.getFirst().bytes() > s.parameters.windowBytes();
     sendAppend(s, peer, progress.next() - 1, large ? List.of() : entries);
-    s.progress(peer, s.progress(peer).in(new Progress.Mode.Probing(true)));
+    s.mode(peer, new Progress.Mode.Probing(true));
     return true;
   }
 
@@ -219,25 +208,19 @@ final class LeaderReplication {
     return sent;
   }
 
-  static void onDisk(StepBuilder s, long after) {
-    if (s.leads()) {
-      s.role = s.leader().withOnDiskAfter(after);
-    }
-  }
-
   /**
    * Sends the committed entries of a page as far as the window allows. A probe asks for the page's
    * start, so that a member with other entries is led back by whole pages.
    */
   static void sendPage(StepBuilder s, NodeId peer, Log page) {
-    Progress progress = s.leads() ? s.leader().peers().get(peer) : null;
+    Progress progress = s.leader().peers().get(peer);
     if (progress == null || !page.holds(progress.next() - 1)) {
       return;
     }
     long match = progress.match();
     if (progress.mode() instanceof Progress.Mode.Probing probing && !probing.waiting()) {
       long previous = Math.max(match, page.baseIndex());
-      sendFrom(s, peer, page, previous, List.of());
+      sendFrom(s, peer, page, previous, List.of(), NO_OFFER);
       s.progress(peer, progress.at(match, previous + 1).in(new Progress.Mode.Probing(true)));
     } else if (progress.mode() instanceof Progress.Mode.Streaming) {
       long sent = page.floor(progress.next() - 1);
@@ -247,7 +230,7 @@ final class LeaderReplication {
             page.entriesFrom(sent + 1, s.parameters.batchBytes()).stream()
                 .takeWhile(entry -> entry.last() <= s.commit)
                 .toList();
-        sendFrom(s, peer, page, sent, entries);
+        sendFrom(s, peer, page, sent, entries, NO_OFFER);
         sent = entries.getLast().last();
         s.progress(peer, progress.at(match, sent + 1).in(new Progress.Mode.Streaming(s.now)));
       }
@@ -255,9 +238,11 @@ final class LeaderReplication {
   }
 
   private static void sendFrom(
-      StepBuilder s, NodeId to, Log page, long after, List<Entry> entries) {
-    long term = page.termAt(after);
-    s.send(to, new Message.Append(s.term, after, term, entries, s.commit, s.now, s.shardTime()));
+      StepBuilder s, NodeId to, Log log, long after, List<Entry> entries, long offer) {
+    long term = log.termAt(after);
+    s.send(
+        to,
+        new Message.Append(s.term, after, term, entries, s.commit, s.now, s.shardTime(), offer));
   }
 
   /** Compacted entries have no size any more, so they count as a whole window. */
@@ -269,26 +254,17 @@ final class LeaderReplication {
   }
 
   private static void sendAppend(StepBuilder s, NodeId peer, long previous, List<Entry> entries) {
-    long offer = FollowerCommit.nextOffer(s, peer);
-    s.send(
-        peer,
-        new Message.Append(
-            s.term,
-            previous,
-            s.log.termAt(previous),
-            entries,
-            s.commit,
-            s.now,
-            s.shardTime(),
-            offer));
+    sendFrom(s, peer, s.log, previous, entries, FollowerCommit.nextOffer(s, peer));
+  }
+
+  /** Whether a message is from a member to the leader of this term. A later term ends this one. */
+  static boolean accepts(StepBuilder s, NodeId from, long term) {
+    Elections.termSeen(s, term);
+    return s.leads() && term >= s.term && s.leader().peers().containsKey(from);
   }
 
   static void receive(StepBuilder s, NodeId from, Message.ToLeader message) {
-    if (s.rules.isSuperseded(s.term, message.term())) {
-      s.become(message.term(), Role.Follower.WITHOUT_LEADER);
-      return;
-    }
-    if (!s.leads() || message.term() < s.term || !s.leader().peers().containsKey(from)) {
+    if (!accepts(s, from, message.term())) {
       return;
     }
     s.progress(from, s.progress(from).heard(message.sentAt(), s.now));

@@ -30,7 +30,7 @@ final class LinearizableReads {
     }
     List<Role.PendingRead> reads = new ArrayList<>(leader.reads());
     reads.add(new Role.PendingRead(token, leased ? RaftCore.NEVER : s.now, index));
-    s.reads(reads);
+    s.role = leader.withReads(reads);
     if (!leased) {
       LeaderReplication.sendToAll(s, true);
       serveConfirmed(s);
@@ -78,7 +78,7 @@ final class LinearizableReads {
       }
     }
     if (!served.isEmpty()) {
-      s.reads(waiting);
+      s.role = leader.withReads(waiting);
       s.effect(new Effect.ServeReads(served));
     }
   }

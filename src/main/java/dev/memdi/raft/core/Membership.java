@@ -2,7 +2,6 @@ package dev.memdi.raft.core;
 
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.log.Configuration;
-import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Member;
 import dev.memdi.raft.core.log.MembershipChange;
 import dev.memdi.raft.core.log.Payload;
@@ -16,9 +15,6 @@ final class Membership {
   private Membership() {}
 
   static void change(StepBuilder s, MembershipChange change) {
-    if (!s.leads()) {
-      return;
-    }
     Role.Leader leader = s.leader();
     Configuration current = s.log.configuration();
     Configuration next = current.with(change);
@@ -31,8 +27,7 @@ final class Membership {
     if (!allowed) {
       return;
     }
-    s.append(
-        new Entry(s.term, s.log.lastIndex() + 1, s.shardTime(), new Payload.Reconfigure(next)));
+    LeaderReplication.appendEntry(s, new Payload.Reconfigure(next));
     TreeMap<NodeId, Progress> peers = new TreeMap<>(leader.peers());
     peers.keySet().removeIf(id -> !next.isMember(id));
     for (Member member : next.members()) {
@@ -40,7 +35,7 @@ final class Membership {
         peers.putIfAbsent(member.id(), LeaderReplication.unknown(s, s.log.lastIndex()));
       }
     }
-    s.peers(peers);
+    s.role = s.leader().withPeers(peers);
     Snapshotting.releaseIfUnused(s);
     LeaderReplication.sendToAll(s, false);
     LeaderReplication.advanceCommit(s);
@@ -124,13 +119,12 @@ final class Membership {
   }
 
   static void transfer(StepBuilder s, NodeId target) {
-    if (!s.leads()
-        || s.leader().transfer().isPresent()
+    if (s.leader().transfer().isPresent()
         || target.equals(s.self)
         || !s.configuration().isVoter(target)) {
       return;
     }
-    s.transfer(Optional.of(new Role.TransferState(target, s.now, false)));
+    s.role = s.leader().withTransfer(Optional.of(new Role.TransferState(target, s.now, false)));
     campaignIfCaughtUp(s);
     if (s.leads() && s.leader().transfer().map(t -> !t.told()).orElse(false)) {
       LeaderReplication.askAfterAll(s, target);
@@ -139,14 +133,15 @@ final class Membership {
 
   /** The target campaigns at once when it has the whole log. */
   static void campaignIfCaughtUp(StepBuilder s) {
-    Optional<Role.TransferState> transfer = s.leader().transfer();
-    if (transfer.isEmpty() || transfer.get().told()) {
+    Role.TransferState transfer = s.leader().transfer().orElse(null);
+    if (transfer == null || transfer.told()) {
       return;
     }
-    NodeId target = transfer.get().target();
+    NodeId target = transfer.target();
     Progress progress = s.leader().peers().get(target);
     if (progress != null && progress.match() == s.log.lastIndex()) {
-      s.transfer(Optional.of(new Role.TransferState(target, transfer.get().startedAt(), true)));
+      var told = new Role.TransferState(target, transfer.startedAt(), true);
+      s.role = s.leader().withTransfer(Optional.of(told));
       s.send(target, new Message.CampaignNow(s.term, target));
     }
   }
@@ -166,9 +161,7 @@ final class Membership {
    * elected.
    */
   static void giveUpTransfer(StepBuilder s) {
-    if (s.leads()) {
-      s.transfer(Optional.empty());
-    }
+    s.role = s.leader().withTransfer(Optional.empty());
   }
 
   static void campaignNow(StepBuilder s, Message.CampaignNow message) {

@@ -267,11 +267,8 @@ public final class MembershipPlan {
             .map(Member::id)
             .filter(id -> !unwanted.contains(id))
             .toList();
-    if (voters.isEmpty()) {
-      return Optional.empty();
-    }
     Optional<NodeId> named = voters.stream().filter(id -> id.name().equals(lead)).findFirst();
-    if (!lead.isEmpty() && named.isEmpty()) {
+    if (voters.isEmpty() || (!lead.isEmpty() && named.isEmpty())) {
       return Optional.empty();
     }
     NodeId preferred = named.orElseGet(() -> inTurn(voters, shard));

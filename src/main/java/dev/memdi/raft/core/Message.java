@@ -10,7 +10,11 @@ public sealed interface Message {
   long term();
 
   /** A message from a leader, which also serves as a heartbeat. */
-  sealed interface FromLeader extends Message permits Append, SnapshotChunk {}
+  sealed interface FromLeader extends Message permits Append, SnapshotChunk {
+    long sentAt();
+
+    long shardTime();
+  }
 
   /** An answer to a leader. {@code sentAt} returns the time of the message that is answered. */
   sealed interface ToLeader extends Message permits Appended, Rejected, SnapshotProgress {
@@ -37,18 +41,6 @@ public sealed interface Message {
       implements FromLeader {
     public Append {
       entries = List.copyOf(entries);
-    }
-
-    /** An append without an offer. */
-    public Append(
-        long term,
-        long previousIndex,
-        long previousTerm,
-        List<Entry> entries,
-        long commit,
-        long sentAt,
-        long shardTime) {
-      this(term, previousIndex, previousTerm, entries, commit, sentAt, shardTime, 0);
     }
   }
 

@@ -49,7 +49,11 @@ public record Progress(
      * @param movedAt the leader's time when either last changed
      */
     record Installing(long snapshotIndex, int acknowledged, int sent, long movedAt)
-        implements Mode {}
+        implements Mode {
+      Installing moved(int acknowledged, int sent, long at) {
+        return new Installing(snapshotIndex, acknowledged, sent, at);
+      }
+    }
   }
 
   /** Whether the member has answered a message that was sent less than {@code nanos} ago. */

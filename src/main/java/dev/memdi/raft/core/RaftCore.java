@@ -250,13 +250,13 @@ public record RaftCore(
     StepBuilder builder = new StepBuilder(this, now);
     switch (input) {
       case Input.Received received -> receive(builder, received.from(), received.message());
-      case Input.Propose propose -> LeaderReplication.propose(builder, propose);
-      case Input.SendDeferred due -> LeaderReplication.sendDeferred(builder);
-      case Input.SkipTo skip -> LeaderReplication.skipTo(builder, skip.index());
+      case Input.ForLeader task -> {
+        if (isLeader()) {
+          lead(builder, task);
+        }
+      }
       case Input.Read read -> LinearizableReads.read(builder, read);
       case Input.Heartbeat heartbeat -> heartbeat(builder);
-      case Input.InTransit(NodeId peer) -> LeaderReplication.inTransit(builder, peer);
-      case Input.AnnounceCommit announce -> LeaderReplication.announceCommit(builder);
       case Input.Persisted persisted -> {
         LeaderReplication.persisted(builder, persisted.index(), persisted.entryTerm());
         FollowerReplication.persisted(builder, persisted.index(), persisted.term());
@@ -268,17 +268,27 @@ public record RaftCore(
       case Input.BecomeLeader take -> Elections.becomeLeader(builder, take);
       case Input.ShardTimeSeen told -> builder.clock = builder.clock.told(told.shardTime(), now);
       case Input.TermSeen seen -> Elections.termSeen(builder, seen.term());
+      case Input.Compact compact -> Snapshotting.compact(builder, compact);
+    }
+    return builder.toStep();
+  }
+
+  private static void lead(StepBuilder builder, Input.ForLeader input) {
+    switch (input) {
+      case Input.Propose propose -> LeaderReplication.propose(builder, propose);
+      case Input.SendDeferred due -> LeaderReplication.sendToAll(builder, false);
+      case Input.SkipTo skip -> LeaderReplication.skipTo(builder, skip.index());
+      case Input.InTransit(NodeId peer) -> LeaderReplication.inTransit(builder, peer);
+      case Input.AnnounceCommit announce -> LeaderReplication.announceCommit(builder);
       case Input.Change change -> Membership.change(builder, change.change());
       case Input.Transfer transfer -> Membership.transfer(builder, transfer.target());
       case Input.GiveUpTransfer giveUp -> Membership.giveUpTransfer(builder);
       case Input.SnapshotTaken captured ->
           Snapshotting.captured(builder, captured.base(), captured.chunks(), captured.windows());
-      case Input.OnDisk(long after) -> LeaderReplication.onDisk(builder, after);
+      case Input.OnDisk(long after) -> builder.role = builder.leader().withOnDiskAfter(after);
       case Input.SendPage(NodeId peer, Log page) -> LeaderReplication.sendPage(builder, peer, page);
       case Input.GiveUpSnapshot giveUp -> Snapshotting.giveUp(builder);
-      case Input.Compact compact -> Snapshotting.compact(builder, compact);
     }
-    return builder.toStep();
   }
 
   private static void receive(StepBuilder builder, NodeId from, Message message) {

@@ -101,24 +101,18 @@ public sealed interface Role {
     }
 
     Leader withOnDiskAfter(long index) {
-      return new Leader(
-          firstIndex, persisted, peers, reads, snapshot, transfer, leaseForfeited, offered, index);
+      return withIndices(persisted, offered, index);
     }
 
     Leader withPersisted(long index) {
-      return new Leader(
-          firstIndex,
-          index,
-          peers,
-          reads,
-          snapshot,
-          transfer,
-          leaseForfeited,
-          offered,
-          onDiskAfter);
+      return withIndices(index, offered, onDiskAfter);
     }
 
     Leader withOffered(long index) {
+      return withIndices(persisted, Math.max(offered, index), onDiskAfter);
+    }
+
+    private Leader withIndices(long persisted, long offered, long onDiskAfter) {
       return new Leader(
           firstIndex,
           persisted,
@@ -127,43 +121,30 @@ public sealed interface Role {
           snapshot,
           transfer,
           leaseForfeited,
-          Math.max(offered, index),
+          offered,
           onDiskAfter);
     }
 
     Leader withPeers(SortedMap<NodeId, Progress> progresses) {
-      return new Leader(
-          firstIndex,
-          persisted,
-          progresses,
-          reads,
-          snapshot,
-          transfer,
-          leaseForfeited,
-          offered,
-          onDiskAfter);
+      return with(progresses, reads, snapshot);
     }
 
     Leader withReads(List<PendingRead> waiting) {
-      return new Leader(
-          firstIndex,
-          persisted,
-          peers,
-          List.copyOf(waiting),
-          snapshot,
-          transfer,
-          leaseForfeited,
-          offered,
-          onDiskAfter);
+      return with(peers, List.copyOf(waiting), snapshot);
     }
 
     Leader withSnapshot(SnapshotState state) {
+      return with(peers, reads, state);
+    }
+
+    private Leader with(
+        SortedMap<NodeId, Progress> peers, List<PendingRead> reads, SnapshotState snapshot) {
       return new Leader(
           firstIndex,
           persisted,
           peers,
           reads,
-          state,
+          snapshot,
           transfer,
           leaseForfeited,
           offered,

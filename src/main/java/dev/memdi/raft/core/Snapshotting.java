@@ -15,7 +15,7 @@ final class Snapshotting {
   static Progress begin(StepBuilder s, NodeId peer, Progress progress) {
     Role.SnapshotState snapshot = s.leader().snapshot();
     if (snapshot instanceof Role.SnapshotState.None) {
-      s.snapshot(new Role.SnapshotState.Capturing());
+      s.role = s.leader().withSnapshot(new Role.SnapshotState.Capturing());
       s.effect(new Effect.TakeSnapshot());
     }
     long index =
@@ -26,18 +26,17 @@ final class Snapshotting {
   }
 
   static void captured(StepBuilder s, Log.Base base, int chunks, int windows) {
-    if (!s.leads() || !isWanted(s.leader().snapshot(), base)) {
+    if (!isWanted(s.leader().snapshot(), base)) {
       return;
     }
     if (base.index() < s.log.baseIndex()) {
       s.effect(new Effect.TakeSnapshot()); // requested in an earlier term as leader: too old
       return;
     }
-    s.snapshot(new Role.SnapshotState.Ready(base, chunks, windows));
+    s.role = s.leader().withSnapshot(new Role.SnapshotState.Ready(base, chunks, windows));
     for (NodeId peer : List.copyOf(s.leader().peers().keySet())) {
-      Progress progress = s.leader().peers().get(peer);
-      if (progress != null && progress.mode() instanceof Progress.Mode.Installing) {
-        s.progress(peer, progress.in(new Progress.Mode.Installing(base.index(), 0, 0, s.now)));
+      if (s.progress(peer).mode() instanceof Progress.Mode.Installing) {
+        s.mode(peer, new Progress.Mode.Installing(base.index(), 0, 0, s.now));
         LeaderReplication.send(s, peer, false);
       }
     }
@@ -63,8 +62,7 @@ final class Snapshotting {
         && s.now - installing.movedAt() < s.parameters.storingNanos(ready.chunks());
   }
 
-  static boolean sendChunks(
-      StepBuilder s, NodeId peer, Progress progress, Progress.Mode.Installing installing) {
+  static boolean sendChunks(StepBuilder s, NodeId peer, Progress.Mode.Installing installing) {
     if (!(s.leader().snapshot() instanceof Role.SnapshotState.Ready ready)
         || ready.base().index() != installing.snapshotIndex()) {
       return false;
@@ -81,11 +79,7 @@ final class Snapshotting {
     if (sent == installing.sent()) {
       return false;
     }
-    s.progress(
-        peer,
-        progress.in(
-            new Progress.Mode.Installing(
-                installing.snapshotIndex(), installing.acknowledged(), sent, s.now)));
+    s.mode(peer, installing.moved(installing.acknowledged(), sent, s.now));
     return true;
   }
 
@@ -95,30 +89,21 @@ final class Snapshotting {
    */
   static void resendUnanswered(StepBuilder s) {
     for (NodeId peer : List.copyOf(s.leader().peers().keySet())) {
-      Progress progress = s.progress(peer);
-      if (!(progress.mode() instanceof Progress.Mode.Installing installing)) {
+      if (!(s.progress(peer).mode() instanceof Progress.Mode.Installing installing)) {
         continue;
       }
       if (!Elections.isHeard(s, peer) && !isStoring(s, installing)) {
-        s.progress(peer, progress.in(new Progress.Mode.Probing(false)));
+        s.mode(peer, new Progress.Mode.Probing(false));
       } else if (installing.sent() > installing.acknowledged()
           && s.now - installing.movedAt() > s.parameters.leaseNanos()) {
-        s.progress(
-            peer,
-            progress.in(
-                new Progress.Mode.Installing(
-                    installing.snapshotIndex(),
-                    installing.acknowledged(),
-                    installing.acknowledged(),
-                    s.now)));
+        s.mode(peer, installing.moved(installing.acknowledged(), installing.acknowledged(), s.now));
       }
     }
     releaseIfUnused(s);
   }
 
   static void progress(StepBuilder s, NodeId from, Message.SnapshotProgress answer) {
-    Progress progress = s.progress(from);
-    if (progress.mode() instanceof Progress.Mode.Installing installing
+    if (s.progress(from).mode() instanceof Progress.Mode.Installing installing
         && installing.snapshotIndex() == answer.snapshotIndex()) {
       // The follower's answer decides. It may be ahead, if an earlier answer was lost, or behind,
       // if it has started again. An answer that was merely overtaken by later ones is ignored.
@@ -129,31 +114,25 @@ final class Snapshotting {
       }
       int sent = backwards ? acknowledged : Math.max(acknowledged, installing.sent());
       long movedAt = acknowledged == installing.acknowledged() ? installing.movedAt() : s.now;
-      s.progress(
-          from,
-          progress.in(
-              new Progress.Mode.Installing(
-                  installing.snapshotIndex(), acknowledged, sent, movedAt)));
+      s.mode(from, installing.moved(acknowledged, sent, movedAt));
       LeaderReplication.send(s, from, false);
     }
   }
 
   static void giveUp(StepBuilder s) {
-    if (s.leads()) {
-      for (NodeId peer : List.copyOf(s.leader().peers().keySet())) {
-        if (s.progress(peer).mode() instanceof Progress.Mode.Installing) {
-          s.progress(peer, s.progress(peer).in(new Progress.Mode.Probing(false)));
-        }
+    for (NodeId peer : List.copyOf(s.leader().peers().keySet())) {
+      if (s.progress(peer).mode() instanceof Progress.Mode.Installing) {
+        s.mode(peer, new Progress.Mode.Probing(false));
       }
-      releaseIfUnused(s);
     }
+    releaseIfUnused(s);
   }
 
   static void releaseIfUnused(StepBuilder s) {
     if (s.leader().snapshot() instanceof Role.SnapshotState.Ready
         && s.leader().peers().values().stream()
             .noneMatch(p -> p.mode() instanceof Progress.Mode.Installing)) {
-      s.snapshot(new Role.SnapshotState.None());
+      s.role = s.leader().withSnapshot(new Role.SnapshotState.None());
     }
   }
 

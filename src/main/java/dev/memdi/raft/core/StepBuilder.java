@@ -11,7 +11,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The mutable state of a replica during one step. It is used for that step only. */
@@ -161,26 +160,15 @@ final class StepBuilder {
   /** Replaces the progress of {@code peer}. */
   void progress(NodeId peer, Progress progress) {
     if (!ownsPeers) {
-      peers(new TreeMap<>(leader().peers()));
+      role = leader().withPeers(new TreeMap<>(leader().peers()));
       ownsPeers = true;
     }
     leader().peers().put(peer, progress);
   }
 
-  void peers(SortedMap<NodeId, Progress> peers) {
-    role = leader().withPeers(peers);
-  }
-
-  void reads(List<Role.PendingRead> reads) {
-    role = leader().withReads(reads);
-  }
-
-  void snapshot(Role.SnapshotState snapshot) {
-    role = leader().withSnapshot(snapshot);
-  }
-
-  void transfer(Optional<Role.TransferState> transfer) {
-    role = leader().withTransfer(transfer);
+  /** Changes how entries are sent to {@code peer}. */
+  void mode(NodeId peer, Progress.Mode mode) {
+    progress(peer, progress(peer).in(mode));
   }
 
   void persistedTo(long index) {

@@ -36,11 +36,7 @@ final class TailRecovery {
 
   /** The leader learns of a new run, and ignores what earlier ones acknowledged. */
   static void asked(StepBuilder s, NodeId from, Message.AskCatchUpIndex message) {
-    if (s.rules.isSuperseded(s.term, message.term())) {
-      s.become(message.term(), Role.Follower.WITHOUT_LEADER);
-      return;
-    }
-    if (!s.leads() || message.term() < s.term || !s.leader().peers().containsKey(from)) {
+    if (!LeaderReplication.accepts(s, from, message.term())) {
       return;
     }
     Progress known = s.progress(from);

@@ -32,11 +32,7 @@ public final class TableReplacement {
    * @param quorumNanos the silence of a majority after which a leader steps down
    */
   public Action on(Message.FromLeader message, boolean lacksMemory, long quorumNanos) {
-    long sentAt =
-        switch (message) {
-          case Message.Append append -> append.sentAt();
-          case Message.SnapshotChunk chunk -> chunk.sentAt();
-        };
+    long sentAt = message.sentAt();
     if (silentInTerm == NOT_SILENT) {
       if (!lacksMemory || isNeeded || !(message instanceof Message.SnapshotChunk)) {
         return Action.RECEIVE;

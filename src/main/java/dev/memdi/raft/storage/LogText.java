@@ -93,7 +93,7 @@ public final class LogText {
     String range = first == last ? "entry " + first : "entries %d..%d".formatted(first, last);
     String special = entries.stream().map(LogText::special).collect(Collectors.joining());
 
-    long bytes = entries.stream().mapToLong(Entry::bytes).sum();
+    long bytes = Entry.totalBytes(entries);
     return "%s of term %d, %d bytes%s".formatted(range, entries.getFirst().term(), bytes, special);
   }
 

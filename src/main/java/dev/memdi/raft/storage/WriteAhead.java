@@ -329,14 +329,7 @@ public final class WriteAhead {
   }
 
   private static long bytesOf(DurableChange change) {
-    if (!(change instanceof DurableChange.EntriesAppended appended)) {
-      return 64;
-    }
-    long bytes = 0;
-    for (Entry entry : appended.entries()) {
-      bytes += entry.bytes();
-    }
-    return bytes;
+    return change instanceof DurableChange.EntriesAppended it ? Entry.totalBytes(it.entries()) : 64;
   }
 
   long unwrittenBytes() {

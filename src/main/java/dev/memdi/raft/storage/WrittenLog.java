@@ -56,9 +56,7 @@ public final class WrittenLog {
       if (change instanceof DurableChange.TailRemoved removed) {
         marks.tailMap(removed.from()).clear();
       } else if (change instanceof DurableChange.EntriesAppended appended) {
-        for (Entry entry : appended.entries()) {
-          bytes += entry.bytes();
-        }
+        bytes += Entry.totalBytes(appended.entries());
       }
     }
     if (batch.rewrite() || batch.awaited()) {

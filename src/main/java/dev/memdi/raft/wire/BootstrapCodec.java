@@ -57,23 +57,17 @@ final class BootstrapCodec {
 
   static void write(ShardBootstrap.Message message, ByteWriter out) {
     switch (message) {
-      case ShardBootstrap.Message.Prepare(
-              Ballot ballot,
-              InitialVoters initialVoters,
-              Peer from) -> {
+      case ShardBootstrap.Message.Prepare prepare -> {
         out.putByte(PREPARE);
-        writeBallot(ballot, out);
-        writeInitialVoters(initialVoters, out);
-        PeerCodec.write(from, out);
+        writeBallot(prepare.ballot(), out);
+        writeInitialVoters(prepare.initialVoters(), out);
+        PeerCodec.write(prepare.from(), out);
       }
-      case ShardBootstrap.Message.Promise(
-              Ballot ballot,
-              NodeId from,
-              List<InitialVoters> earlier) -> {
+      case ShardBootstrap.Message.Promise promise -> {
         out.putByte(PROMISE);
-        writeBallot(ballot, out);
-        PeerCodec.writeNode(from, out);
-        out.putList(earlier, initialVoters -> writeInitialVoters(initialVoters, out));
+        writeBallot(promise.ballot(), out);
+        PeerCodec.writeNode(promise.from(), out);
+        out.putList(promise.earlier(), initialVoters -> writeInitialVoters(initialVoters, out));
       }
       case ShardBootstrap.Message.Outbid(Ballot ballot, Ballot promised) -> {
         out.putByte(OUTBID);

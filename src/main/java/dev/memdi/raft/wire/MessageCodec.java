@@ -58,16 +58,11 @@ final class MessageCodec {
         head.putVarint(match);
         head.putLong(sentAt);
       }
-      case Message.Rejected(
-              long _,
-              long previousIndex,
-              long hintIndex,
-              long hintTerm,
-              long sentAt) -> {
-        head.putVarint(previousIndex);
-        head.putVarint(hintIndex);
-        head.putVarint(hintTerm);
-        head.putLong(sentAt);
+      case Message.Rejected rejected -> {
+        head.putVarint(rejected.previousIndex());
+        head.putVarint(rejected.hintIndex());
+        head.putVarint(rejected.hintTerm());
+        head.putLong(rejected.sentAt());
       }
       case Message.SnapshotChunk chunk -> writeChunk(chunk, out);
       case Message.SnapshotProgress(long _, long snapshotIndex, int nextChunk, long sentAt) -> {

@@ -39,7 +39,8 @@ class ElectionTest {
             List.of(),
             0,
             0,
-            1_000));
+            1_000,
+            0));
   }
 
   // ---- votes

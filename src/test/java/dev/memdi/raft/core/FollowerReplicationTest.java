@@ -19,7 +19,7 @@ class FollowerReplicationTest {
   private static Message.Append append(
       long term, long previousIndex, long previousTerm, long commit, Entry... entries) {
     return new Message.Append(
-        term, previousIndex, previousTerm, List.of(entries), commit, SENT_AT, 1_000);
+        term, previousIndex, previousTerm, List.of(entries), commit, SENT_AT, 1_000, 0);
   }
 
   private static Message.Append beat(long term, long previousIndex, long previousTerm) {
@@ -295,7 +295,7 @@ class FollowerReplicationTest {
   }
 
   private static Message.Append saying(long term, long shardTime) {
-    return new Message.Append(term, 1, 1, List.of(), 0, 0, shardTime);
+    return new Message.Append(term, 1, 1, List.of(), 0, 0, shardTime, 0);
   }
 
   @Test

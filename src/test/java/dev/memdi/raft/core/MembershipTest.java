@@ -61,10 +61,10 @@ class MembershipTest {
     Subject a = Subject.follower(2, 1);
     Entry change = new Entry(2, 2, 0, new Payload.Reconfigure(Given.voters("a", "b")));
 
-    a.hear("b", new Message.Append(2, 1, 1, List.of(change), 0, 0, 1_000));
+    a.hear("b", new Message.Append(2, 1, 1, List.of(change), 0, 0, 1_000, 0));
     assertThat(a.core.configuration()).isEqualTo(Given.voters("a", "b"));
 
-    a.hear("c", new Message.Append(3, 1, 1, List.of(Given.entry(3, 2)), 0, 0, 1_000));
+    a.hear("c", new Message.Append(3, 1, 1, List.of(Given.entry(3, 2)), 0, 0, 1_000, 0));
     assertThat(a.core.configuration()).as("and out of it").isEqualTo(Given.voters("a", "b", "c"));
   }
 

@@ -16,7 +16,7 @@ class RevisionRulesTest {
   private static long firstOfTerm(long floor, long silentMillis) {
     Subject a = Subject.follower(1, 1);
     List<Entry> last = List.of(new Entry(1, 2, 5_000, Payload.NO_OP));
-    a.hear("b", new Message.Append(1, 1, 1, last, 0, 0, 5_000));
+    a.hear("b", new Message.Append(1, 1, 1, last, 0, 0, 5_000, 0));
     a.after(silentMillis).tell(new Input.BeginTerm(1, false));
     a.tell(new Input.BecomeLeader(2, Subject.ids("c"), List.of(), floor));
     return a.core.log().lastIndex();

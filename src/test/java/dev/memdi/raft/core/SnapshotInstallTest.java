@@ -99,7 +99,7 @@ class SnapshotInstallTest {
   @Test
   void heartbeatBetweenChunksDoesNotRestartTheSnapshot() {
     follower.hear("b", chunk(BASE, 0));
-    follower.hear("b", new Message.Append(2, 10, 2, List.of(), 10, 78, 1_000));
+    follower.hear("b", new Message.Append(2, 10, 2, List.of(), 10, 78, 1_000, 0));
 
     follower.hear("b", chunk(BASE, 1));
 

@@ -22,7 +22,8 @@ class TableReplacementTest {
   }
 
   private TableReplacement.Action heartbeat(long term, long sentAt) {
-    return replacement.on(new Message.Append(term, 0, 0, List.of(), 0, sentAt, 0), true, TIMEOUT);
+    return replacement.on(
+        new Message.Append(term, 0, 0, List.of(), 0, sentAt, 0, 0), true, TIMEOUT);
   }
 
   @Test

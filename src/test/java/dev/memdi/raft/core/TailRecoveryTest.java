@@ -46,7 +46,7 @@ class TailRecoveryTest {
   }
 
   private void beat(long term, long previous, long previousTerm) {
-    hear(new Message.Append(term, previous, previousTerm, List.of(), 0, 1, 1));
+    hear(new Message.Append(term, previous, previousTerm, List.of(), 0, 1, 1, 0));
   }
 
   private List<Message> sent() {
@@ -78,7 +78,7 @@ class TailRecoveryTest {
     assertThat(sent()).doesNotHaveAnyElementsOfTypes(Message.AskCatchUpIndex.class);
     assertThat(core.logComplete()).isFalse();
 
-    hear(new Message.Append(3, 3, 3, Given.entries(4, 3), 0, 2, 2));
+    hear(new Message.Append(3, 3, 3, Given.entries(4, 3), 0, 2, 2, 0));
     assertThat(core.logComplete()).isTrue();
   }
 

@@ -154,7 +154,7 @@ class TransferTest {
 
   private static Subject target() {
     Subject b = Subject.follower(3, 1, 2);
-    b.hear("b", new Message.Append(3, 2, 2, java.util.List.of(), 0, 0, 1_000));
+    b.hear("b", new Message.Append(3, 2, 2, java.util.List.of(), 0, 0, 1_000, 0));
     return b;
   }
 

@@ -103,12 +103,13 @@ final class WireSamples {
 
   private void replication() {
     fromPeer(
-        "append", new Message.Append(5, 100, 4, entries(), 99, -123_456_789L, 1_700_000_000_002L));
+        "append",
+        new Message.Append(5, 100, 4, entries(), 99, -123_456_789L, 1_700_000_000_002L, 0));
     Entry skip = new Entry(5, 101, 1_700_000_000_000L, new Payload.Skip(1_700_000_000_000_000L));
-    fromPeer("append-skip", new Message.Append(5, 100, 4, List.of(skip), 99, 1, 2));
+    fromPeer("append-skip", new Message.Append(5, 100, 4, List.of(skip), 99, 1, 2, 0));
     fromPeer("append-with-offer", new Message.Append(5, 100, 4, entries(), 99, 1, 2, 106));
     fromPeer("offer", new Message.Offer(5, 106));
-    fromPeer("beat", new Message.Append(5, 106, 5, List.of(), 106, 1, 2));
+    fromPeer("beat", new Message.Append(5, 106, 5, List.of(), 106, 1, 2, 0));
     fromPeer("appended", new Message.Appended(5, 106, 123_456_789L));
     fromPeer("rejected", new Message.Rejected(5, 100, 90, 3, 123_456_789L));
     fromPeer(

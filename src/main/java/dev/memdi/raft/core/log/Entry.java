@@ -27,6 +27,15 @@ public record Entry(long term, long first, long stamp, Payload payload) {
     return OVERHEAD + payload.bytes();
   }
 
+  /** The sum of their {@link #bytes}. */
+  public static long totalBytes(List<Entry> entries) {
+    long bytes = 0;
+    for (Entry entry : entries) {
+      bytes += entry.bytes();
+    }
+    return bytes;
+  }
+
   /** The {@link #bytes} of an entry with these bursts. */
   public static int bytesOf(List<Burst> bursts) {
     return OVERHEAD + (bursts.isEmpty() ? 0 : new Payload.Commands(bursts).bytes());

@@ -35,7 +35,10 @@ final class EntryBlock {
   private final byte[] data;
   private final @Nullable Payload[] whole;
 
-  private EntryBlock(List<Entry> entries) {
+  /**
+   * @param entries at least one entry, each of which follows the one before
+   */
+  EntryBlock(List<Entry> entries) {
     int size = entries.size();
     terms = new long[size];
     firsts = new long[size];
@@ -53,26 +56,16 @@ final class EntryBlock {
       stamps[i] = entry.stamp();
       bytes += entry.bytes();
       bytesUpTo[i] = bytes;
-      switch (entry.payload()) {
-        case Payload.Commands commands when commands.bytes() <= MAX_PACKED ->
-            bursts.addAll(commands.bursts());
-        case Payload.Commands commands -> whole[i] = commands;
-        case Payload.NoOp noOp -> whole[i] = noOp;
-        case Payload.Skip skip -> whole[i] = skip;
-        case Payload.Reconfigure change -> whole[i] = change;
+      if (entry.payload() instanceof Payload.Commands commands && commands.bytes() <= MAX_PACKED) {
+        bursts.addAll(commands.bursts());
+      } else {
+        whole[i] = entry.payload();
       }
       burstsBefore[i + 1] = bursts.size();
     }
     counts = new int[bursts.size()];
     ends = new int[bursts.size()];
     data = packed(bursts);
-  }
-
-  /**
-   * @param entries at least one entry, each of which follows the one before
-   */
-  static EntryBlock of(List<Entry> entries) {
-    return new EntryBlock(entries);
   }
 
   private byte[] packed(List<Burst> bursts) {

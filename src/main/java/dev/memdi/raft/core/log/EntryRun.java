@@ -129,7 +129,7 @@ final class EntryRun {
       bytes += entry.bytes();
     }
     return new EntryRun(
-        packed.append(EntryBlock.of(older)), more.after(older.size() - 1), blockBytes);
+        packed.append(new EntryBlock(older)), more.after(older.size() - 1), blockBytes);
   }
 
   /** The entries before {@code position}. */

@@ -100,7 +100,7 @@ final class PackedEntries {
     EntryBlock[] left = Arrays.copyOfRange(blocks, block, blocks.length);
     int cut = position - sizeBefore(block);
     if (cut > 0) {
-      left[0] = EntryBlock.of(left[0].entries(cut, left[0].size()));
+      left[0] = new EntryBlock(left[0].entries(cut, left[0].size()));
     }
     return of(left);
   }

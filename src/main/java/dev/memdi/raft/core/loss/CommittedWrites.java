@@ -18,14 +18,9 @@ final class CommittedWrites {
   private final HashMap<Long, Long> floors = new HashMap<>(); // by the edge's incarnation
   private final long stamp;
 
-  private CommittedWrites(long stamp) {
-    this.stamp = stamp;
-  }
-
-  static CommittedWrites of(Entry entry) {
-    CommittedWrites committed = new CommittedWrites(entry.stamp());
-    entry.forEachCommand(committed::add);
-    return committed;
+  CommittedWrites(Entry entry) {
+    this.stamp = entry.stamp();
+    entry.forEachCommand(this::add);
   }
 
   private void add(LoggedCommand command) {

@@ -133,10 +133,7 @@ public final class RemovedWrites {
           nowMillis,
           before.commit(),
           state,
-          one -> {
-            byId.remove(one.id()); // removed again: moves to the end
-            byId.put(one.id(), one);
-          });
+          one -> byId.putLast(one.id(), one)); // removed again: moves to the end
     }
     return bounded(List.copyOf(byId.values()));
   }
@@ -158,7 +155,7 @@ public final class RemovedWrites {
         ledger = ledger.mapped(RemovedWrite::undecided); // a snapshot came between
       }
       for (Entry entry : now.log().between(from, now.commit())) {
-        ledger = ledger.judged(CommittedWrites.of(entry));
+        ledger = ledger.judged(new CommittedWrites(entry));
       }
     }
     return ledger;

@@ -67,7 +67,7 @@ class RemovedWritesTest {
       long term, long previousIndex, long previousTerm, long commit, Entry... more) {
     hear(
         term % 2 == 1 ? "b" : "c",
-        new Message.Append(term, previousIndex, previousTerm, List.of(more), commit, 1, 1_000));
+        new Message.Append(term, previousIndex, previousTerm, List.of(more), commit, 1, 1_000, 0));
   }
 
   private void hear(String from, Message message) {
