@@ -60,37 +60,17 @@ public final class CrashDetector extends TimedActor<CrashDetector.Command> {
   private ClusterView view = ClusterView.EMPTY;
   private long attempts;
 
-  /**
-   * The connection to one node. {@code failures} and {@code refusals} count since it was last open.
-   *
-   * @param ended whether the last open connection has ended
-   */
-  private record Probe(
-      Address address,
-      Optional<ActorRef> connection,
-      long attempt,
-      int failures,
-      int refusals,
-      boolean ended) {
-    static Probe to(Address address) {
-      return new Probe(address, Optional.empty(), 0, 0, 0, false);
-    }
+  /** The connection to one node. */
+  private static final class Probe {
+    final Address address;
+    Optional<ActorRef> connection = Optional.empty();
+    long attempt;
+    int failures; // since it was last open
+    int refusals; // how many of the latest failures were refusals
+    boolean ended; // whether the last open connection has ended
 
-    Probe connecting(ActorRef to, long number) {
-      return new Probe(address, Optional.of(to), number, failures, refusals, ended);
-    }
-
-    Probe opened() {
-      return new Probe(address, connection, attempt, 0, 0, false);
-    }
-
-    Probe lost() {
-      return new Probe(address, Optional.empty(), attempt, failures, refusals, true);
-    }
-
-    Probe failed(boolean refused) {
-      int refusedNow = refused ? refusals + 1 : 0;
-      return new Probe(address, Optional.empty(), attempt, failures + 1, refusedNow, ended);
+    Probe(Address address) {
+      this.address = address;
     }
   }
 
@@ -136,8 +116,8 @@ public final class CrashDetector extends TimedActor<CrashDetector.Command> {
       case Connect(NodeId node) -> connect(node);
       case Heard heard -> {
         Probe probe = probes.get(heard.node());
-        if (probe != null && probe.attempt() == heard.attempt()) {
-          probes.put(heard.node(), hear(heard.node(), probe, heard.event()));
+        if (probe != null && probe.attempt == heard.attempt()) {
+          hear(heard.node(), probe, heard.event());
         }
       }
     }
@@ -152,7 +132,7 @@ public final class CrashDetector extends TimedActor<CrashDetector.Command> {
           boolean gone = view.node(entry.getKey()).isEmpty();
           if (gone) {
             timers.cancel(entry.getKey());
-            entry.getValue().connection().ifPresent(Adapter.toClassic(context)::stop);
+            entry.getValue().connection.ifPresent(Adapter.toClassic(context)::stop);
           }
           return gone;
         });
@@ -162,7 +142,7 @@ public final class CrashDetector extends TimedActor<CrashDetector.Command> {
       }
       Address.parse(node.address())
           .ifPresent(address -> {
-            probes.put(node.id(), Probe.to(address));
+            probes.put(node.id(), new Probe(address));
             connect(node.id());
           });
     }
@@ -178,49 +158,54 @@ public final class CrashDetector extends TimedActor<CrashDetector.Command> {
         Adapter.actorOf(
             context,
             ProbeConnection.lasting(
-                probe.address(),
+                probe.address,
                 CONNECT_TIMEOUT,
                 event -> tellSelf(new Heard(node, attempt, event))));
-    probes.put(node, probe.connecting(connection, attempt));
+    probe.connection = Optional.of(connection);
+    probe.attempt = attempt;
   }
 
-  private Probe hear(NodeId node, Probe probe, ProbeConnection.Event event) {
-    return switch (event) {
+  private void hear(NodeId node, Probe probe, ProbeConnection.Event event) {
+    switch (event) {
       case ProbeConnection.Event.Opened _ -> {
+        probe.failures = 0;
+        probe.refusals = 0;
+        probe.ended = false;
         opened.accept(node);
-        yield probe.opened();
       }
-      case ProbeConnection.Event.Lost broken -> {
+      case ProbeConnection.Event.Lost _ -> {
+        probe.connection = Optional.empty();
+        probe.ended = true;
         lost.accept(node);
         connectLater(node, 0);
-        yield probe.lost();
       }
-      case ProbeConnection.Event.Failed failed -> {
-        Probe next = probe.failed(failed.failure() == ProbeConnection.Failure.REFUSED);
-        if (next.refusals() >= REFUSALS_OF_A_DEAD_NODE) {
-          refused(node, next);
+      case ProbeConnection.Event.Failed(var failure) -> {
+        probe.connection = Optional.empty();
+        probe.failures++;
+        probe.refusals = failure == ProbeConnection.Failure.REFUSED ? probe.refusals + 1 : 0;
+        if (probe.refusals >= REFUSALS_OF_A_DEAD_NODE) {
+          refused(node, probe);
         }
-        connectLater(node, next.failures());
-        yield next;
+        connectLater(node, probe.failures);
       }
-    };
+    }
   }
 
   private void refused(NodeId node, Probe probe) {
-    if (probe.ended()) {
+    if (probe.ended) {
       dead.accept(node);
     }
-    if (probe.refusals() > REFUSALS_OF_A_DEAD_NODE || isLeaving(node) || isLeaving(self)) {
+    if (probe.refusals > REFUSALS_OF_A_DEAD_NODE || isLeaving(node) || isLeaving(self)) {
       return; // logged already, or a planned stop
     }
-    if (probe.ended()) {
+    if (probe.ended) {
       context
           .getLog()
           .warn(
               "node {} ({}) has crashed or was killed: its process ended without leaving the"
                   + " cluster; start it again",
               node,
-              probe.address());
+              probe.address);
     } else {
       context
           .getLog()
@@ -229,7 +214,7 @@ public final class CrashDetector extends TimedActor<CrashDetector.Command> {
                   + " firewall reject them? Other nodes may be unable to join or leave until it"
                   + " answers; if it is dead, start it again",
               node,
-              probe.address());
+              probe.address);
     }
   }
 

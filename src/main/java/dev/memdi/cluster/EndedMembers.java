@@ -1,11 +1,12 @@
 package dev.memdi.cluster;
 
 import dev.memdi.api.Clock;
+import dev.memdi.cluster.actor.TimedActor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.Cluster;
@@ -23,7 +24,7 @@ import org.apache.pekko.cluster.UniqueAddress;
  * which Pekko merges and spreads. The silent member stays, and gets the tombstone when it returns.
  * See docs/decisions/0035-membership.md.
  */
-final class EndedMembers {
+final class EndedMembers extends TimedActor<EndedMembers.Command> {
   sealed interface Command {}
 
   record Changed(CurrentClusterState state) implements Command {}
@@ -33,30 +34,26 @@ final class EndedMembers {
   /** Pekko's own removal takes less, if all members answer. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
-  private final TimerScheduler<Command> timers;
   private final UniqueAddress self;
   private final GossipEdits edits;
   private List<Member> members = List.of();
   private List<Member> ended = List.of();
 
-  private EndedMembers(ActorSystem<?> system, TimerScheduler<Command> timers, Clock clock) {
-    this.timers = timers;
-    this.self = Cluster.get(system).selfUniqueAddress();
-    this.edits = new GossipEdits(system, clock, "memdi");
+  private EndedMembers(ActorContext<Command> context, TimerScheduler<Command> timers, Clock clock) {
+    super(context, timers);
+    this.self = Cluster.get(context.getSystem()).selfUniqueAddress();
+    this.edits = new GossipEdits(context.getSystem(), clock, "memdi");
   }
 
   static Behavior<Command> create(Clock clock) {
-    return Behaviors.setup(context -> {
-      ActorSystem<?> system = context.getSystem();
-      if (PekkoMembership.hasDowningProvider(system)) {
-        return Behaviors.ignore();
-      }
-      return Behaviors.withTimers(
-          timers -> Behaviors.receiveMessage(new EndedMembers(system, timers, clock)::on));
-    });
+    return TimedActor.setup((context, timers) ->
+        PekkoMembership.hasDowningProvider(context.getSystem())
+            ? Behaviors.ignore()
+            : new EndedMembers(context, timers, clock));
   }
 
-  private Behavior<Command> on(Command command) {
+  @Override
+  protected Behavior<Command> on(Command command) {
     switch (command) {
       case Changed(CurrentClusterState state) -> {
         members = Members.in(state);
@@ -67,10 +64,10 @@ final class EndedMembers {
     }
     if (ended.isEmpty()) {
       timers.cancel(Look.class);
-    } else if (!timers.isTimerActive(Look.class)) {
-      timers.startSingleTimer(Look.class, new Look(), PATIENCE);
+    } else {
+      scheduleOnce(new Look(), PATIENCE);
     }
-    return Behaviors.same();
+    return this;
   }
 
   /**

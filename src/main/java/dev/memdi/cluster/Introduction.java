@@ -67,24 +67,20 @@ public final class Introduction {
 
   public static Behavior<Look> create(ActorSystem<?> system) {
     Cluster cluster = Cluster.get(system);
-    Consumer<Address> join = requestToJoin(system);
-    return create(
-        cluster.selfMember().uniqueAddress(),
-        cluster::state,
-        member -> join.accept(Members.address(member)));
+    return create(cluster.selfMember().uniqueAddress(), cluster::state, requestToJoin(system));
   }
 
-  /** Asks the node at an address to add this one to its members. */
-  private static Consumer<Address> requestToJoin(ActorSystem<?> system) {
+  /** Asks a member to add this node to its members. */
+  private static Consumer<Member> requestToJoin(ActorSystem<?> system) {
     var classic = org.apache.pekko.cluster.Cluster.get(system);
     var request =
         new InternalClusterAction.Join(
             classic.selfUniqueAddress(), classic.selfRoles(), classic.settings().AppVersion());
     ActorLocator actors = new ActorLocator(system);
-    return node -> {
+    return member -> {
       ActorRef itself =
           daemon(actors, Members.address(classic.selfAddress())); // ignores the answer
-      daemon(actors, node).tell(request, itself);
+      daemon(actors, Members.address(member)).tell(request, itself);
     };
   }
 

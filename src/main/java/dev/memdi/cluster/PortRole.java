@@ -9,7 +9,6 @@ import dev.memdi.config.Settings;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.util.Optional;
-import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.typed.Cluster;
 
@@ -47,7 +46,7 @@ public enum PortRole {
 
   /** The {@code host:port} of a member of this node's cluster. */
   public Optional<String> addressOf(NodeId node, ActorSystem<?> system) {
-    return StreamSupport.stream(Cluster.get(system).state().getMembers().spliterator(), false)
+    return Members.in(Cluster.get(system).state()).stream()
         .filter(member -> NodeRole.of(member).filter(role -> role.id().equals(node)).isPresent())
         .flatMap(member -> member.getRoles().stream())
         .filter(role -> role.startsWith(prefix))

@@ -2,7 +2,6 @@ package dev.memdi.cluster;
 
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.config.ClusterSettings;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -84,13 +83,7 @@ public final class SharedSettingsRole {
             });
       }
       reported.retainAll(texts.keySet());
-      List<String> fresh = new ArrayList<>();
-      texts.forEach((difference, text) -> {
-        if (reported.add(difference)) {
-          fresh.add(text);
-        }
-      });
-      return fresh;
+      return texts.keySet().stream().filter(reported::add).map(texts::get).toList();
     }
   }
 }

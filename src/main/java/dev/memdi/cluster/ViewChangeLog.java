@@ -56,16 +56,12 @@ final class ViewChangeLog {
     for (ClusterView.Node node : view.nodes()) {
       ClusterView.Node other = byName.put(node.id().name(), node);
       if (other != null) {
-        complaints.add(
-            line(
-                Level.ERROR,
-                node,
-                "has the same name as "
-                    + other.id()
-                    + " ("
-                    + other.address()
-                    + "): give them different names (memdi.node.name); if one is an old"
-                    + " incarnation of the other, remove it"));
+        String advice =
+            "give them different names (memdi.node.name); if one is an old incarnation of the other,"
+                + " remove it";
+        String what =
+            "has the same name as %s (%s): %s".formatted(other.id(), other.address(), advice);
+        complaints.add(line(Level.ERROR, node, what));
       }
     }
     return complaints;

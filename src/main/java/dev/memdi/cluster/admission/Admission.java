@@ -73,19 +73,10 @@ final class Admission {
    * The handshake that this node sends. It includes the latest known versions of other directories.
    */
   Handshake own() {
-    Identity now = shown.identity();
+    Identity now = shown.identity().withKnown(decided.identity().known());
     return shown
         .with(decided.users())
-        .with(
-            refusal.isPresent() ? Stage.REFUSED : shown.stage(),
-            new Identity(
-                now.cluster(),
-                now.directory(),
-                now.version(),
-                now.address(),
-                now.inherited(),
-                now.level(),
-                decided.identity().known()));
+        .with(refusal.isPresent() ? Stage.REFUSED : shown.stage(), now);
   }
 
   void usersAre(NodeUsers users) {

@@ -161,26 +161,25 @@ public final class AdmissionController extends TimedActor<Object> {
 
   @Override
   protected Behavior<Object> on(Object message) {
-    return switch (message) {
+    switch (message) {
       case Command command -> handle(command);
-      case String text -> hear(text);
-      default -> Behaviors.unhandled();
-    };
-  }
-
-  private Behavior<Object> hear(String text) {
-    Handshake.Message.parse(text)
-        .ifPresent(message -> {
-          peers.hear(message);
-          review();
-          if (message.asks()) {
-            handshakes.answer(message.handshake().address());
-          }
-        });
+      case String text -> Handshake.Message.parse(text).ifPresent(this::hear);
+      default -> {
+        return Behaviors.unhandled();
+      }
+    }
     return this;
   }
 
-  private Behavior<Object> handle(Command command) {
+  private void hear(Handshake.Message message) {
+    peers.hear(message);
+    review();
+    if (message.asks()) {
+      handshakes.answer(message.handshake().address());
+    }
+  }
+
+  private void handle(Command command) {
     switch (command) {
       case ViewChanged(ClusterView view) -> peers.viewChanged(view);
       case Wrote _ -> admission.wrote();
@@ -195,7 +194,6 @@ public final class AdmissionController extends TimedActor<Object> {
       }
     }
     review();
-    return this;
   }
 
   private void review() {
@@ -235,8 +233,8 @@ public final class AdmissionController extends TimedActor<Object> {
           status.watchWrites();
           writer.tell(identity);
         });
-    if (admission.isUnsaved() && !timers.isTimerActive(SaveDue.class)) {
-      timers.startSingleTimer(SaveDue.class, new SaveDue(), admission.untilSaveIsDue(now));
+    if (admission.isUnsaved()) {
+      scheduleOnce(new SaveDue(), admission.untilSaveIsDue(now));
     }
   }
 
@@ -262,9 +260,8 @@ public final class AdmissionController extends TimedActor<Object> {
       due.addAll(trust.keySet());
     }
     handshakes.ask(due);
-    boolean isBusy = !isOpen || !due.isEmpty() || admitted.isHeldBack(now);
-    if (isBusy && !timers.isTimerActive(NextRound.class)) {
-      timers.startSingleTimer(NextRound.class, new NextRound(), ROUND);
+    if (!isOpen || !due.isEmpty() || admitted.isHeldBack(now)) {
+      scheduleOnce(new NextRound(), ROUND);
     }
   }
 }

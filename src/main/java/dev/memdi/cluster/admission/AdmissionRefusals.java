@@ -25,7 +25,7 @@ record AdmissionRefusals(AdmissionRules rules, KnownPeers peers, Handshake own) 
         .findFirst()
         .map(this::duplicate)
         .or(() -> others.stream().filter(this::prevails).findFirst().map(this::foreign))
-        .or(() -> restored ? Optional.empty() : older(others))
+        .or(() -> restored ? Optional.empty() : older(others).map(why -> why + REMEDY + RESTORED))
         .or(() -> stranger(others));
   }
 
@@ -43,22 +43,18 @@ record AdmissionRefusals(AdmissionRules rules, KnownPeers peers, Handshake own) 
         Identity.Known known = witness.identity().of(own.identity()).orElseThrow();
         return Optional.of(
             ("its data directory is an older copy, so it has forgotten writes that it acknowledged."
-                        + " It has version %d, but %s has heard of version %d at %s.")
-                    .formatted(
-                        own.identity().version().count(),
-                        describe(witness),
-                        known.version().count(),
-                        known.address())
-                + REMEDY
-                + RESTORED);
+                    + " It has version %d, but %s has heard of version %d at %s.")
+                .formatted(
+                    own.identity().version().count(),
+                    describe(witness),
+                    known.version().count(),
+                    known.address()));
       }
       if (peers.isMember(witness) && KnownPeers.isReplaced(own, witness)) {
         return Optional.of(
             ("its data directory has data but no identity, and %s knows another directory of %s."
-                        + " So it is a copy from before an upgrade, or belongs to another cluster.")
-                    .formatted(describe(witness), own.name())
-                + REMEDY
-                + RESTORED);
+                    + " So it is a copy from before an upgrade, or belongs to another cluster.")
+                .formatted(describe(witness), own.name()));
       }
     }
     return Optional.empty();

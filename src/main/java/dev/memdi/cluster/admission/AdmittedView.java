@@ -67,8 +67,7 @@ final class AdmittedView {
   }
 
   boolean isHeldBack(Duration now) {
-    return undecidedSince.values().stream()
-        .anyMatch(since -> now.minus(since).compareTo(Admission.ANSWER_TIMEOUT) < 0);
+    return overdue(now).size() < undecidedSince.size();
   }
 
   /** The members that are still undecided after the usual time. */

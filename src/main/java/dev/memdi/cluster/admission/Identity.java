@@ -163,6 +163,10 @@ public record Identity(
       all.removeFirst();
     }
     all.add(news);
+    return withKnown(all);
+  }
+
+  Identity withKnown(List<Known> all) {
     return new Identity(cluster, directory, version, address, inherited, level, all);
   }
 

@@ -101,9 +101,7 @@ final class KnownPeers {
 
   /** The latest handshake from each address. */
   List<Handshake> all() {
-    List<Handshake> all = new ArrayList<>();
-    lastAt.values().forEach(process -> of(process).ifPresent(all::add));
-    return all;
+    return lastAt.values().stream().flatMap(process -> of(process).stream()).toList();
   }
 
   /** The latest handshakes of the nodes with this cluster name that may take part in it. */

@@ -21,11 +21,12 @@ public final class RefCodec {
 
   private record Written(ActorRef<?> ref, Bytes path) {}
 
+  private record Services(ActorRefResolver resolver, Relays relays) {}
+
   private final ExtendedActorSystem system;
   private final AtomicReferenceArray<@Nullable Written> remembered =
       new AtomicReferenceArray<>(REMEMBERED);
-  private volatile @Nullable ActorRefResolver resolver;
-  private volatile @Nullable Relays relays;
+  private volatile @Nullable Services services;
 
   public RefCodec(ExtendedActorSystem system) {
     this.system = system;
@@ -35,7 +36,7 @@ public final class RefCodec {
     int slot = Math.floorMod(ref.hashCode(), REMEMBERED);
     Written last = remembered.get(slot);
     if (last == null || !last.ref.equals(ref)) {
-      last = new Written(ref, Bytes.utf8(resolver().toSerializationFormat(ref)));
+      last = new Written(ref, Bytes.utf8(services().resolver.toSerializationFormat(ref)));
       remembered.set(slot, last);
     }
     out.putBytes(last.path);
@@ -45,7 +46,7 @@ public final class RefCodec {
     String path = in.takeText();
     ActorRef<T> ref;
     try {
-      ref = resolver().resolveActorRef(path);
+      ref = services().resolver.resolveActorRef(path);
     } catch (RuntimeException e) {
       throw notAPath(path);
     }
@@ -53,7 +54,7 @@ public final class RefCodec {
     if (Adapter.toClassic(ref).equals(system.deadLetters()) && !path.endsWith("/deadLetters")) {
       throw notAPath(path);
     }
-    return relays().ifNeeded(ref);
+    return services().relays.ifNeeded(ref);
   }
 
   private static MalformedBytesException notAPath(String path) {
@@ -62,20 +63,12 @@ public final class RefCodec {
   }
 
   // Created on demand: serializers are created while their actor system still starts.
-  private ActorRefResolver resolver() {
-    ActorRefResolver known = resolver;
+  private Services services() {
+    Services known = services;
     if (known == null) {
-      known = ActorRefResolver.get(Adapter.toTyped(system));
-      resolver = known;
-    }
-    return known;
-  }
-
-  private Relays relays() {
-    Relays known = relays;
-    if (known == null) {
-      known = Relays.of(Adapter.toTyped(system));
-      relays = known;
+      var typed = Adapter.toTyped(system);
+      known = new Services(ActorRefResolver.get(typed), Relays.of(typed));
+      services = known;
     }
     return known;
   }
