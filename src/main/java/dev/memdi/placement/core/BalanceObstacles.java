@@ -37,10 +37,7 @@ final class BalanceObstacles {
   private List<Obstacle> on(PlacedNode giver) {
     List<PlacedShard> shards =
         situation.shards.stream().filter(shard -> shard.assigned().contains(giver.name())).toList();
-    if (shards.stream().anyMatch(shard -> hasOtherPlace(shard, giver))) {
-      return List.of();
-    }
-    return shards.isEmpty()
+    return shards.isEmpty() || shards.stream().anyMatch(shard -> hasOtherPlace(shard, giver))
         ? List.of()
         : situation.rules.reported(Obstacle.ANY, giver.name(), cause(shards));
   }

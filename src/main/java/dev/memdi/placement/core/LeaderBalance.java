@@ -18,7 +18,7 @@ final class LeaderBalance {
   private final Situation situation;
   private final double mean;
 
-  private LeaderBalance(Situation situation) {
+  LeaderBalance(Situation situation) {
     this.situation = situation;
     long sum = 0;
     for (PlacedShard shard : situation.shards) {
@@ -31,11 +31,7 @@ final class LeaderBalance {
     this.mean = (double) sum / Math.max(1, situation.nodes.size());
   }
 
-  static Optional<Reassign> next(Situation situation) {
-    return new LeaderBalance(situation).next();
-  }
-
-  private Optional<Reassign> next() {
+  Optional<Reassign> next() {
     Optional<Reassign> best = Optional.empty();
     double bestGain = 0;
     for (PlacedShard shard : situation.shards) {
@@ -55,19 +51,11 @@ final class LeaderBalance {
         double gain = left * loadOf(shard);
         if (left > mean / 10 && gain > bestGain) {
           bestGain = gain;
-          best = Optional.of(change(shard, receiver));
+          best = Optional.of(shard.reassigned(shard.assigned(), name, Reason.LEADERS));
         }
       }
     }
     return best;
-  }
-
-  private Reassign change(PlacedShard shard, PlacedNode receiver) {
-    ShardAssignment before = shard.assignment();
-    return new Reassign(
-        shard.number(),
-        before,
-        before.changed(before.nodes(), receiver.name(), Reason.LEADERS, situation.now));
   }
 
   private boolean mayLead(PlacedShard shard, PlacedNode node) {

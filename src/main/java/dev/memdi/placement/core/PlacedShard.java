@@ -1,5 +1,6 @@
 package dev.memdi.placement.core;
 
+import dev.memdi.placement.core.Decision.Reassign;
 import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,11 @@ record PlacedShard(
 
   List<String> assigned() {
     return shard.assignment().nodes();
+  }
+
+  /** The decision to give it that assignment now. */
+  Reassign reassigned(List<String> nodes, String lead, Reason why) {
+    return new Reassign(number(), assignment(), assignment().changed(nodes, lead, why, now));
   }
 
   boolean isVoter(String node) {

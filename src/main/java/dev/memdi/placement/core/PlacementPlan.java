@@ -27,13 +27,10 @@ public final class PlacementPlan {
   static Decision next(
       PlacementRules rules, PlacementCatalog catalog, PlacementReports reports, long now) {
     Situation situation = new Situation(rules, catalog, reports, now);
-    Optional<Decision> hold = HoldConditions.of(situation, reports);
-    if (hold.isPresent()) {
-      return hold.get();
-    }
-    Optional<Reassign> adopted = adopted(situation, reports);
-    if (adopted.isPresent()) {
-      return adopted.get();
+    Optional<Decision> first =
+        HoldConditions.of(situation, reports).or(() -> adopted(situation, reports));
+    if (first.isPresent()) {
+      return first.get();
     }
     List<Obstacle> obstacles = new ArrayList<>();
     Replacements missing = Replacements.ofMissing(situation);
@@ -87,7 +84,7 @@ public final class PlacementPlan {
     }
     obstacles.addAll(BalanceObstacles.ofZones(situation));
     obstacles.addAll(BalanceObstacles.ofFullNodes(situation));
-    Optional<Reassign> leader = wanted ? LeaderBalance.next(situation) : Optional.empty();
+    Optional<Reassign> leader = wanted ? new LeaderBalance(situation).next() : Optional.empty();
     if (leader.isPresent()) {
       return leader.get();
     }
@@ -118,13 +115,8 @@ public final class PlacementPlan {
           && voters.size() >= shard.shard().replicas()
           && !known.isEmpty()
           && !isNodeAwaited) {
-        ShardAssignment before = shard.assignment();
         String lead = known.get(shard.number() % known.size()); // as without an assignment
-        return Optional.of(
-            new Reassign(
-                shard.number(),
-                before,
-                before.changed(known, lead, Reason.ADOPTED, situation.now)));
+        return Optional.of(shard.reassigned(known, lead, Reason.ADOPTED));
       }
     }
     return Optional.empty();

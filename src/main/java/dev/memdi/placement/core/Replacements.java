@@ -207,18 +207,12 @@ final class Replacements {
   }
 
   private void giveUp(Need need) {
-    ShardAssignment before = need.shard.assignment();
-    if (situation.rules.staysAssignedWithoutSuccessor() || before.nodes().size() < 2) {
+    List<String> before = need.shard.assigned();
+    if (situation.rules.staysAssignedWithoutSuccessor() || before.size() < 2) {
       return;
     }
-    List<String> rest = before.nodes().stream().filter(s -> !s.equals(need.leaving)).toList();
-    first =
-        first.or(() ->
-            Optional.of(
-                new Reassign(
-                    need.shard.number(),
-                    before,
-                    before.changed(rest, rest.getFirst(), reason, situation.now))));
+    List<String> rest = before.stream().filter(s -> !s.equals(need.leaving)).toList();
+    first = first.or(() -> Optional.of(need.shard.reassigned(rest, rest.getFirst(), reason)));
   }
 
   private void report(Need need, Cause cause) {

@@ -143,6 +143,6 @@ final class Situation {
     if (!assigned.contains(lead)) {
       lead = !answers(from) && assigned.contains(shard.leader()) ? shard.leader() : to;
     }
-    return new Decision.Reassign(shard.number(), before, before.changed(assigned, lead, why, now));
+    return shard.reassigned(assigned, lead, why);
   }
 }
