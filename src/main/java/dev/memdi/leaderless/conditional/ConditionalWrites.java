@@ -480,7 +480,8 @@ public final class ConditionalWrites {
    * Answers what has waited for too long, and continues if enough replicas have the last writes.
    */
   public void review(long now) {
-    queue.forEach(request -> request.expire(now, false));
+    // A refusal may add the next write of a pipeline.
+    List.copyOf(queue).forEach(request -> request.expire(now, false));
     round.forEach(request -> request.expire(now, deciding));
     awaited.review(now);
     if (awaitsSecret && (secrets.prepare() || isRoundOver())) {

@@ -77,8 +77,12 @@ public final class WaitingWrites {
     return waiting.stream().anyMatch(write -> write.ack() == Ack.DISK);
   }
 
-  /** Answers the writes that enough replicas have, and those that have timed out. */
+  /**
+   * Answers the writes that enough replicas have, and those that have timed out. The answers come
+   * last, since each may add the next write of a pipeline.
+   */
   public void review(long now) {
+    List<Runnable> answers = new ArrayList<>();
     Iterator<Waiting> each = waiting.iterator();
     while (each.hasNext()) {
       Waiting write = each.next();
@@ -86,12 +90,13 @@ public final class WaitingWrites {
       int needed = needed(write.ack());
       if (held >= needed) {
         each.remove();
-        write.whenDone().accept(done(write.result(), write.ack(), held));
+        answers.add(() -> write.whenDone().accept(done(write.result(), write.ack(), held)));
       } else if (now - write.deadline() >= 0) {
         each.remove();
         String why = "%d of %d replicas have it: it will spread".formatted(held, needed);
-        write.whenDone().accept(new Outcome.Unknown(why));
+        answers.add(() -> write.whenDone().accept(new Outcome.Unknown(why)));
       }
     }
+    answers.forEach(Runnable::run);
   }
 }

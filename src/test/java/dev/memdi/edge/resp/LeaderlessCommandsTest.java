@@ -80,6 +80,22 @@ class LeaderlessCommandsTest {
     assertThat(client.call("MGET", "a", "{a}2")).isEqualTo("[nil, 1.75]");
   }
 
+  /** The plain write begins while the replica answers the conditional one. */
+  @Test
+  void plainWriteFollowsAConditionalOneThatHasWaitedForReplicas() {
+    RespNode three = RespNode.sharedThree();
+    for (int node = 0; node < 3; node++) {
+      try (RawRespClient other = three.raw(node)) {
+        other.call("CLIENT", "KEYSPACE", "carts");
+
+        other.write("SETNX {t}lock%1$d 1\r\nSET {t}value%1$d 2\r\n".formatted(node));
+
+        assertThat(other.read()).isEqualTo(":1");
+        assertThat(other.read()).isEqualTo("+OK");
+      }
+    }
+  }
+
   @Test
   void transactionIsDoneWhole() {
     assertThat(client.call("SET", "a", "1")).isEqualTo("+OK");

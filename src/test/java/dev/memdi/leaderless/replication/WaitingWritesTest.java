@@ -121,6 +121,17 @@ class WaitingWritesTest {
   }
 
   @Test
+  void answerMayAddTheNextWrite() {
+    writes.add(RESULT, write, Ack.ONE, DEADLINE, _ -> add(Ack.QUORUM));
+
+    syncHere();
+    hasIt("n2", true, 4, 0);
+    hasIt("n3", true, 4, 0);
+
+    assertDone(Ack.QUORUM, 3, 4);
+  }
+
+  @Test
   void hintIsAnsweredOnceItIsOnDisk() {
     unassign();
     add(Ack.ONE);
