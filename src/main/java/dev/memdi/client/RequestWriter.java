@@ -37,6 +37,7 @@ final class RequestWriter {
       if (one.size() > limits.longestCommand()) {
         refuse(numbered, new Refusal.TooLarge("the request", one.size(), limits.longestCommand()));
       } else if (one.size() > LARGE) {
+        send(); // the earlier ones first
         socket.execute(one.array(), one.size(), longestWord);
       } else {
         if (together.size() + one.size() > LARGE) {

@@ -11,6 +11,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.tls.TestCertificates;
 import java.io.BufferedReader;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -142,6 +143,23 @@ class NodeConnectionTest {
           new BufferedReader(
               new InputStreamReader(node.client().getInputStream(), StandardCharsets.ISO_8859_1));
       assertThat(lines.lines().limit(6)).endsWith("$5", "MEMDI", "$2", "DO", "$65536");
+    }
+  }
+
+  @Test
+  void largeRequestDoesNotOvertakeASmallOne() throws Exception {
+    try (SilentNode node = new SilentNode(ServerSocketFactory.getDefault())) {
+      NodeConnection connection = connect(node, "memdi://", SSLContext.getDefault(), new Quiet());
+      var _ = execute(connection, Operation.Set.of(KEY, LARGE));
+      InputStream received = node.client().getInputStream();
+      assertThat(received.read()).as("the next two wait, and go together").isEqualTo('*');
+
+      var _ = execute(connection, Operation.Set.of(KEY, Bytes.utf8("first")));
+      var _ = execute(connection, Operation.Set.of(KEY, Bytes.utf8("second".repeat(20_000))));
+
+      var lines = new BufferedReader(new InputStreamReader(received, StandardCharsets.ISO_8859_1));
+      assertThat(lines.lines().filter(it -> it.matches("(?s).*(first|second).*")).findFirst())
+          .hasValueSatisfying(line -> assertThat(line.contains("first")).isTrue());
     }
   }
 
