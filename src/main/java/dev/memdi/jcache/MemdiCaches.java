@@ -84,7 +84,7 @@ public final class MemdiCaches implements CacheManager {
     if (store == null) {
       String nodes = nodes();
       try {
-        client = MemdiClient.connect(nodes);
+        client = client == null ? MemdiClient.connect(nodes) : client; // after a wrong keyspace
       } catch (RefusedException e) {
         throw new CacheException("cannot connect to " + shown(nodes) + ": " + e.getMessage(), e);
       }

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.memdi.KeyValues;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.edge.resp.RawRespClient;
+import dev.memdi.edge.resp.RespNode;
+import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
 import dev.memdi.testkit.MemdiTestKit;
@@ -99,6 +102,24 @@ class MemdiCachesTest {
     servers.forEach(CompletableFuture::join);
 
     assertThat(cache(0, "counters", String.class, Long.class).get("visits")).isEqualTo(100);
+  }
+
+  @Test
+  @Tag("long")
+  void unknownKeyspaceLeavesNoConnectionBehind() {
+    Properties properties = new Properties();
+    properties.put(MemdiCaches.KEYSPACE, "none");
+    try (RespNode node = RespNode.start(1);
+        RawRespClient observer = node.raw(0)) {
+      URI uri = URI.create("memdi://127.0.0.1:" + node.port(0));
+      try (var caches = new MemdiCaches(new MemdiCachingProvider(), uri, null, properties, null)) {
+        for (int attempt = 0; attempt < 2; attempt++) {
+          assertThatThrownBy(caches::connect).hasMessageContaining("no keyspace 'none'");
+        }
+      }
+
+      Await.that("one client", () -> observer.call("INFO").contains("connected_clients:1\r"));
+    }
   }
 
   @Test
