@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -32,7 +31,7 @@ public final class LogLevels implements Consumer<LiveSettings> {
               "org.apache.pekko.cluster.Cluster"));
 
   private final LoggerContext context;
-  private final Map<String, @Nullable Level> before = new HashMap<>();
+  private final Map<String, Optional<Level>> before = new HashMap<>();
 
   private LogLevels(LoggerContext context) {
     this.context = context;
@@ -54,10 +53,10 @@ public final class LogLevels implements Consumer<LiveSettings> {
       for (String name : names) {
         Logger logger = context.getLogger(name);
         if (level.isPresent()) {
-          before.putIfAbsent(name, logger.getLevel());
+          before.putIfAbsent(name, Optional.ofNullable(logger.getLevel()));
           logger.setLevel(Level.valueOf(level.get()));
         } else if (before.containsKey(name)) {
-          logger.setLevel(before.remove(name));
+          logger.setLevel(before.remove(name).orElse(null));
         }
       }
     });

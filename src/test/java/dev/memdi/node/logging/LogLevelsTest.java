@@ -39,4 +39,25 @@ class LogLevelsTest {
     levels.accept(settings);
     assertThat(List.of(level(general), level(special))).isEqualTo(before);
   }
+
+  @Test
+  void loggerWithoutALevelInheritsOneAgain() {
+    Logger logger = (Logger) LoggerFactory.getLogger("dev.memdi");
+    Level configured = logger.getLevel();
+    LiveSettings settings = LiveSettings.of(ConfigFactory.empty());
+    Consumer<LiveSettings> levels = LogLevels.ofProcess();
+    logger.setLevel(null);
+    try {
+      settings.follow(new TreeMap<>(Map.of("memdi.log.level", "ERROR")), List.of(), Map.of());
+      levels.accept(settings);
+      levels.accept(settings); // as for a change of any other setting
+
+      settings.follow(new TreeMap<>(), List.of(), Map.of());
+      levels.accept(settings);
+
+      assertThat(logger.getLevel()).isNull();
+    } finally {
+      logger.setLevel(configured);
+    }
+  }
 }
