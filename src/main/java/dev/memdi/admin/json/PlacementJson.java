@@ -4,6 +4,7 @@ import dev.memdi.admin.json.RecordJson.NullIfEmpty;
 import dev.memdi.admin.json.RecordJson.OmitIfEmpty;
 import dev.memdi.api.ClusterPlacement;
 import dev.memdi.api.ClusterPlacement.Space;
+import dev.memdi.api.KeyspaceSize;
 import dev.memdi.api.NodeUsage;
 import java.time.Instant;
 import java.util.List;
@@ -19,6 +20,18 @@ public record PlacementJson(
         placement.nodes().stream().map(Node::of).toList(),
         placement.shards().stream().map(shard -> Shard.of(shard, keyspaceOf)).toList(),
         placement.balancer().map(Balancer::of));
+  }
+
+  /** What the leaders of a keyspace hold. A shard whose leader has not answered counts as empty. */
+  public KeyspaceSize sizeOf(KeyspacesJson.Entry keyspace) {
+    int first = keyspace.firstShard();
+    List<Shard> own =
+        shards.stream()
+            .filter(it -> it.shard >= first && it.shard - first < keyspace.shards())
+            .toList();
+    return new KeyspaceSize(
+        own.stream().mapToLong(it -> it.keys.orElse(0L)).sum(),
+        own.stream().mapToLong(it -> it.bytes.orElse(0L)).sum());
   }
 
   public record Node(

@@ -5,6 +5,7 @@ import dev.memdi.admin.json.PlacementJson;
 import dev.memdi.api.ByteSize;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
+import dev.memdi.api.KeyspaceSize;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.CollectionPart;
@@ -205,6 +206,7 @@ final class RestoreCheck {
   /** Throws if the keys exceed a quota or the free memory. A keyspace that evicts only warns. */
   void space(List<Part.Keyspace> created) throws IOException {
     Map<String, SortedMap<String, String>> settings = new TreeMap<>();
+    PlacementJson placement = placement();
     for (Part.Keyspace keyspace : created) {
       settings.put(keyspace.name(), keyspace.settings());
       fit(keyspace.name(), keyspace.settings(), 0, 0, "Create it with a larger one");
@@ -214,8 +216,8 @@ final class RestoreCheck {
       if (added.containsKey(name)) {
         SortedMap<String, String> own = KeyspaceList.settings(entry);
         settings.put(name, own);
-        long bytes = entry.bytes().orElse(0L);
-        fit(name, own, bytes, entry.keys().orElse(0L), "Raise it with memdi keyspace quota");
+        KeyspaceSize used = placement.sizeOf(entry);
+        fit(name, own, used.bytes(), used.keys(), "Raise it with memdi keyspace quota");
       }
     }
     settings.values().removeIf(it -> it.containsKey("engine") || it.containsKey("copies"));
@@ -223,7 +225,7 @@ final class RestoreCheck {
         settings.keySet().stream()
             .mapToLong(it -> Objects.requireNonNull(added.get(it)).heap)
             .sum();
-    long free = freeMemory();
+    long free = freeMemory(placement);
     if (heap > free) {
       refuse(
           settings.values().stream().allMatch(KeyspaceList::evicts),
@@ -256,22 +258,24 @@ final class RestoreCheck {
     progress.print("memdi: warning: " + what + ", so keys will be evicted");
   }
 
-  /** The most that one copy of the data can grow by; unlimited if that is unknown. */
-  private long freeMemory() {
+  private PlacementJson placement() {
     try {
-      PlacementJson placement = node.get(Endpoint.PLACEMENT);
-      LongSummaryStatistics free =
-          placement.nodes().stream()
-              .filter(it -> it.holdsData().orElse(true))
-              .map(PlacementJson.Node::memory)
-              .filter(it -> it.capacity().orElse(0L) > 0)
-              .mapToLong(it -> Math.max(0, it.capacity().orElseThrow() - it.used().orElse(0L)))
-              .summaryStatistics();
-      int replicas =
-          placement.shards().stream().mapToInt(it -> it.members().size()).max().orElse(0);
-      return free.getCount() <= replicas ? free.getMin() : free.getSum() / Math.max(1, replicas);
-    } catch (IOException _) {
-      return Long.MAX_VALUE; // the placement needs the catalog, and a restore does not
+      return node.get(Endpoint.PLACEMENT);
+    } catch (IOException _) { // the placement needs the catalog, and a restore does not
+      return new PlacementJson(0, List.of(), List.of(), Optional.empty());
     }
+  }
+
+  /** The most that one copy of the data can grow by; unlimited if that is unknown. */
+  private static long freeMemory(PlacementJson placement) {
+    LongSummaryStatistics free =
+        placement.nodes().stream()
+            .filter(it -> it.holdsData().orElse(true))
+            .map(PlacementJson.Node::memory)
+            .filter(it -> it.capacity().orElse(0L) > 0)
+            .mapToLong(it -> Math.max(0, it.capacity().orElseThrow() - it.used().orElse(0L)))
+            .summaryStatistics();
+    int replicas = placement.shards().stream().mapToInt(it -> it.members().size()).max().orElse(0);
+    return free.getCount() <= replicas ? free.getMin() : free.getSum() / Math.max(1, replicas);
   }
 }

@@ -129,7 +129,7 @@ final class SettingsApplier {
     long bytes = Long.parseLong(setting.value());
     if (keyspace.quota().flatMap(KeyspacesJson.Limits::bytes).equals(Optional.of(bytes))) {
       return;
-    } else if (keyspace.bytes().orElse(0L) > bytes) {
+    } else if (node.get(Endpoint.PLACEMENT).sizeOf(keyspace).bytes() > bytes) {
       throw new ImportException(
           "the keyspace has more bytes already, so it would evict keys or refuse writes");
     }

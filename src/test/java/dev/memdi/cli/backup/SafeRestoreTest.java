@@ -225,6 +225,12 @@ class SafeRestoreTest {
       assertThat(shop.call("DBSIZE")).isEqualTo(":0");
       assertThat(shop.succeed(new RestoreCommand(), backup, "--match=key1*"))
           .contains("111 keys were written");
+
+      shop.call("CONFIG SET maxmemory 2mb");
+      assertThat(shop.fail(new RestoreCommand(), backup, "--match=key2*"))
+          .as("they fit only without the keys that are there")
+          .contains("quota of keyspace default", "nothing was written");
+      assertThat(shop.call("DBSIZE")).isEqualTo(":111");
     }
   }
 

@@ -155,6 +155,22 @@ class SettingsImportTest {
   }
 
   @Test
+  void limitBelowThePresentDataIsNotApplied() throws Exception {
+    try (GuardedCluster cluster = new GuardedCluster();
+        RawRespClient client = new RawRespClient(cluster.respPort)) {
+      for (int key = 0; key < 30; key++) {
+        assertThat(client.call("SET", "key" + key, "x".repeat(100_000))).isEqualTo("+OK");
+      }
+      Path file = write("redis.conf", "maxmemory 2mb\nmaxmemory-policy allkeys-lru\n");
+
+      Ended applied = cluster.run(new ImportCommand(), "--settings", file, "--apply");
+
+      assertThat(applied.toString()).contains("the keyspace has more bytes already");
+      assertThat(client.call("CONFIG", "GET", "maxmemory")).doesNotContain("2097152");
+    }
+  }
+
+  @Test
   void filesAreReadAsRedisReadsThem() throws Exception {
     Path file = configuration();
     RedisSetup read = RedisConfReader.read(file, Optional.empty());
