@@ -61,13 +61,14 @@ record LocalNode(
   private record Use(int port, String what) {}
 
   private Stream<Use> uses() {
-    return Stream.concat(
-        Stream.of(
-            new Use(httpPort, "HTTP of " + name),
-            new Use(respPort, "Redis protocol of " + name),
-            new Use(grpcPort, "gRPC of " + name),
-            new Use(clusterPort, "cluster port of " + name)),
-        portOf("--resp-replica").map(port -> new Use(port, "replica port of " + name)).stream());
+    return Stream.of(
+            Optional.of(new Use(httpPort, "HTTP of " + name)),
+            Optional.of(new Use(respPort, "Redis protocol of " + name)),
+            Optional.of(new Use(grpcPort, "gRPC of " + name)),
+            Optional.of(new Use(clusterPort, "cluster port of " + name)),
+            portOf("--resp-replica").map(port -> new Use(port, "replica port of " + name)),
+            portOf("--sentinel").map(port -> new Use(port, "Sentinel port of " + name)))
+        .flatMap(Optional::stream);
   }
 
   /** The port in an option that takes {@code HOST:PORT}, if the node has that option. */

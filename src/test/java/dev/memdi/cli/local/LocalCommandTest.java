@@ -38,6 +38,8 @@ class LocalCommandTest {
           .isNotEqualTo(port);
       assertThat(LocalNode.takenPorts(plan("-n1", "--base-replica-port=" + taken.getLocalPort())))
           .contains("port " + port + " (replica port of node-1) is in use");
+      assertThat(LocalNode.takenPorts(plan("-n1", "--base-sentinel-port=" + port)))
+          .contains("port " + port + " (Sentinel port of node-1) is in use");
     }
     assertThat(plan("--base-http-port=8382").getFirst().portOf("--resp-replica").orElseThrow())
         .isNotEqualTo(8381);
