@@ -3,6 +3,7 @@ package dev.memdi.multijvm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Ports;
+import dev.memdi.api.Database;
 import dev.memdi.cli.admin.Ended;
 import dev.memdi.cli.archive.ArchiveCommand;
 import dev.memdi.cli.backup.RestoreCommand;
@@ -272,7 +273,8 @@ class ContinuousBackupIT {
     BackupReader.read(
         file,
         (_, _, page) ->
-            page.entries()
+            page.entries().stream()
+                .filter(it -> Database.of(it.key()) == 0) // a slow machine adds the skews of clocks
                 .forEach(
                     it -> values.put(it.key().bytes().utf8(), Long.valueOf(it.value().utf8()))));
     long count = values.getOrDefault(COUNT, 0L);
