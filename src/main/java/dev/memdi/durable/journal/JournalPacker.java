@@ -153,8 +153,8 @@ final class JournalPacker extends AbstractActor {
     }
 
     /**
-     * Renames the compressed file, after it was synced. The new name still has to be synced.
-     * Returns null if the file does not read back correctly.
+     * Renames the compressed file, after it was synced. The new name still has to be synced. Throws
+     * if the file does not read back correctly.
      */
     Source finish(long salt) throws IOException {
       PackedSource packed = PackedSource.open(file);

@@ -378,10 +378,6 @@ public final class GuardedRouter implements Router {
             .toList());
   }
 
-  /**
-   * Returns no replicas for a key that the caller may not read; ask {@link
-   * RequestChecks#refuseRead} first.
-   */
   @Override
   public void changedKeys(int shard, long from, ChangeDetail detail, Consumer<Changes> whenDone) {
     changes(shard, Bytes.EMPTY, from, whenDone);
@@ -397,6 +393,10 @@ public final class GuardedRouter implements Router {
     throw new UnsupportedOperationException("a client freezes a keyspace by an AdminCommand");
   }
 
+  /**
+   * Returns no replicas for a key that the caller may not read; ask {@link
+   * RequestChecks#refuseRead} first.
+   */
   @Override
   public void copies(
       Key key, List<String> voters, int needed, Duration timeout, Consumer<Copies> whenDone) {
