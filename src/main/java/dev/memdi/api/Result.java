@@ -45,6 +45,12 @@ public sealed interface Result {
     public Page {
       entries = List.copyOf(entries);
     }
+
+    /** The key after which the next page starts; empty if this page is the last. */
+    @Internal
+    public Optional<Key> resumeAfter() {
+      return more && !entries.isEmpty() ? Optional.of(entries.getLast().key()) : Optional.empty();
+    }
   }
 
   /** Elements of a collection; {@code more} is true if further ones follow. */

@@ -118,7 +118,7 @@ public final class ScanCommands {
         found.add(ReplyValue.bulk(name));
       }
     }
-    return new ScanRun.Slice(page.entries().size(), found, lastKey(page).map(Key::bytes));
+    return new ScanRun.Slice(page.entries().size(), found, page.resumeAfter().map(Key::bytes));
   }
 
   private Runnable keys() {
@@ -224,7 +224,7 @@ public final class ScanCommands {
     }
     Consumer<Result.Page> visit =
         page -> {
-          Optional<Key> last = lastKey(page);
+          Optional<Key> last = page.resumeAfter();
           List<Range> rest = last.isPresent() ? ranges : ranges.subList(1, ranges.size());
           List<Key> keys = new ArrayList<>(page.entries().size());
           page.entries().forEach(entry -> keys.add(entry.key()));
@@ -239,12 +239,5 @@ public final class ScanCommands {
   private Bytes prefixOf(Glob glob) {
     var _ = in.context().keyOf(database, glob.prefix());
     return glob.prefix();
-  }
-
-  /** The key after which the next page starts; empty if this page is the last. */
-  private static Optional<Key> lastKey(Result.Page page) {
-    return page.more() && !page.entries().isEmpty()
-        ? Optional.of(page.entries().getLast().key())
-        : Optional.empty();
   }
 }

@@ -30,13 +30,8 @@ record KeyPage(List<Row> rows, Optional<Key> next) {
 
   static KeyPage of(Result.Page page, boolean hasValues) {
     return new KeyPage(
-        page.entries().stream().map(entry -> new Row(entry, hasValues)).toList(), end(page));
-  }
-
-  private static Optional<Key> end(Result.Page page) {
-    return page.more() && !page.entries().isEmpty()
-        ? Optional.of(page.entries().getLast().key())
-        : Optional.empty();
+        page.entries().stream().map(entry -> new Row(entry, hasValues)).toList(),
+        page.resumeAfter());
   }
 
   /**
@@ -54,7 +49,9 @@ record KeyPage(List<Row> rows, Optional<Key> next) {
     }
     values.entries().forEach(entry -> all.put(entry.key(), new Row(entry, true)));
     Optional<Key> end =
-        Stream.of(end(names), end(values)).flatMap(Optional::stream).min(Key::compareTo);
+        Stream.of(names.resumeAfter(), values.resumeAfter())
+            .flatMap(Optional::stream)
+            .min(Key::compareTo);
     List<Row> rows = List.copyOf((end.isPresent() ? all.headMap(end.get(), true) : all).values());
     return rows.size() > limit
         ? new KeyPage(rows.subList(0, limit), Optional.of(rows.get(limit - 1).entry().key()))
