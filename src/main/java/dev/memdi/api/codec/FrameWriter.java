@@ -98,10 +98,6 @@ public final class FrameWriter {
   }
 
   private static int varintBytes(int value) {
-    int bytes = 1;
-    for (int rest = value; rest >= 0x80; rest >>>= 7) {
-      bytes++;
-    }
-    return bytes;
+    return Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(value | 1), 7);
   }
 }

@@ -18,6 +18,8 @@ import java.util.regex.Pattern;
 public record CatalogEntry(SortedMap<String, String> fields) {
   public static final CatalogEntry EMPTY = new CatalogEntry(new TreeMap<>());
 
+  private static final Pattern ESCAPED = Pattern.compile("\\\\(.)", Pattern.DOTALL);
+
   public CatalogEntry {
     fields = Collections.unmodifiableSortedMap(new TreeMap<>(fields));
   }
@@ -95,21 +97,13 @@ public record CatalogEntry(SortedMap<String, String> fields) {
   }
 
   private static String unescape(String text) {
-    StringBuilder value = new StringBuilder();
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (c == '\\' && i + 1 < text.length()) {
-        char escaped = text.charAt(++i);
-        value.append(
-            switch (escaped) {
-              case 'n' -> '\n';
-              case 'r' -> '\r';
-              default -> escaped;
+    return ESCAPED
+        .matcher(text)
+        .replaceAll(found ->
+            switch (found.group(1)) {
+              case "n" -> "\n";
+              case "r" -> "\r";
+              default -> "$1";
             });
-      } else {
-        value.append(c);
-      }
-    }
-    return value.toString();
   }
 }
