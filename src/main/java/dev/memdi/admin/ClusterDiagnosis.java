@@ -6,6 +6,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
 import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.jdk.Words;
 import dev.memdi.cluster.StartupGrace;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,8 +32,6 @@ import java.util.stream.Collectors;
 public final class ClusterDiagnosis {
   /** A replica that lacks more log entries does not count. A busy one always lacks a few. */
   private static final long FAR_BEHIND = 100_000;
-
-  private static final int MAX_NAMED = 10;
 
   /** Findings about the whole cluster, which are listed without the reporting nodes. */
   private static final Set<Finding.Kind> OF_THE_CLUSTER =
@@ -147,7 +146,7 @@ public final class ClusterDiagnosis {
         .filter(finding -> finding.kind() != Finding.Kind.NO_LEADER || stuck.isEmpty())
         .forEach(this::add);
     if (!silent.isEmpty()) {
-      problems.add(listed(silent) + (silent.size() == 1 ? " does" : " do") + " not answer");
+      problems.add(Words.listed(silent) + (silent.size() == 1 ? " does" : " do") + " not answer");
     }
     findings.stream().filter(isUrgent.negate()).forEach(this::add);
     findings.forEach(finding -> availability.add(finding.kind().effect(), finding.keyspaces()));
@@ -165,13 +164,13 @@ public final class ClusterDiagnosis {
       long withoutData = cluster.nodes().stream().filter(node -> !node.holdsData()).count();
       return "All is well: %s, %s; every shard has a leader and %s."
           .formatted(
-              counted(cluster.nodes().size(), "node")
+              Words.counted(cluster.nodes().size(), "node")
                   + (withoutData == 0 ? "" : " (%d without data)".formatted(withoutData)),
-              counted(cluster.shards().size(), "shard"),
-              count == 1 ? "1 replica" : count + " replicas");
+              Words.counted(cluster.shards().size(), "shard"),
+              Words.counted(count, "replica"));
     }
     String more =
-        problems.size() == 1 ? "" : ", and " + counted(problems.size() - 1, "more problem");
+        problems.size() == 1 ? "" : ", and " + Words.counted(problems.size() - 1, "more problem");
     return "Not well: %s%s. %s".formatted(problems.getFirst(), more, availability.sentence());
   }
 
@@ -252,7 +251,7 @@ public final class ClusterDiagnosis {
     String line =
         OF_THE_CLUSTER.contains(finding.kind())
             ? finding.text()
-            : listed(reporting(finding)) + ": " + finding.text();
+            : Words.listed(reporting(finding)) + ": " + finding.text();
     if (finding.kind() == Finding.Kind.NODE_SICK) {
       line += ", so this node is sick and gives way; repair its machine, or stop it";
     }
@@ -319,18 +318,9 @@ public final class ClusterDiagnosis {
             named("shard", some.stream().map(shard -> Integer.toString(shard.shard())).toList()));
   }
 
-  private static String counted(int number, String what) {
-    return number + " " + what + (number == 1 ? "" : "s");
-  }
-
   /** Such as "shard 1" or "shards 1, 2". */
   private static String named(String what, Collection<String> names) {
-    return what + (names.size() == 1 ? " " : "s ") + listed(names);
-  }
-
-  private static String listed(Collection<String> names) {
-    return names.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))
-        + (names.size() > MAX_NAMED ? ", …" : "");
+    return what + (names.size() == 1 ? " " : "s ") + Words.listed(names);
   }
 
   /** Collects the keyspaces that the problems affect, and describes which ones still work. */

@@ -244,6 +244,20 @@ public final class Arguments {
     return (long) millis;
   }
 
+  /** A timeout that is given as a whole number of milliseconds. */
+  public long timeoutInMillis(int at) {
+    long millis =
+        integer(
+            at, Long.MIN_VALUE, Long.MAX_VALUE, "ERR timeout is not an integer or out of range");
+    if (millis < 0) {
+      throw new CommandException("ERR timeout is negative");
+    }
+    if (millis > Long.MAX_VALUE - epochMillis()) {
+      throw new CommandException("ERR timeout is out of range");
+    }
+    return millis;
+  }
+
   /** The Unix time at which the command arrived. */
   public long epochMillis() {
     return context.epochMillis();

@@ -4,6 +4,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Seats;
+import dev.memdi.api.jdk.Words;
 import dev.memdi.catalog.entry.AssignmentEntries;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
@@ -21,7 +22,6 @@ import dev.memdi.placement.core.Space;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -165,7 +165,7 @@ final class PlacementEntries {
     CatalogEntry after =
         before
             .with("node", node)
-            .with("cause", hold.cause().name().toLowerCase(Locale.ROOT))
+            .with("cause", Words.of(hold.cause()))
             .with("detail", hold.detail())
             .with(
                 "obstacles",
@@ -222,12 +222,7 @@ final class PlacementEntries {
 
   /** A later version may have further reasons. */
   private static Reason why(String text) {
-    for (Reason reason : Reason.values()) {
-      if (reason.name().equalsIgnoreCase(text)) {
-        return reason;
-      }
-    }
-    return Reason.OPERATOR;
+    return Words.parseAnyCase(Reason.class, text).orElse(Reason.OPERATOR);
   }
 
   private static CatalogEntry entry(CatalogEntry before, ShardAssignment assignment) {
@@ -235,7 +230,7 @@ final class PlacementEntries {
         before,
         new Seats(new TreeSet<>(assignment.nodes()), assignment.lead()),
         new TreeSet<>(assignment.was()),
-        assignment.why().name().toLowerCase(Locale.ROOT),
+        Words.of(assignment.why()),
         assignment.since());
   }
 }

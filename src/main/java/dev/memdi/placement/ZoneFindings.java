@@ -3,6 +3,7 @@ package dev.memdi.placement;
 import dev.memdi.api.Finding;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
+import dev.memdi.api.jdk.Words;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.PartitionEntries;
 import dev.memdi.placement.core.ShardReport;
@@ -59,7 +60,7 @@ record ZoneFindings(
           new Finding(
               Finding.Kind.NO_ZONE,
               "some nodes have a zone, but not %s: set memdi.node.zone on all nodes with data"
-                  .formatted(ZoneLoss.listed(without))));
+                  .formatted(Words.listed(without))));
     }
     return findings;
   }

@@ -7,6 +7,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Seats;
 import dev.memdi.api.jdk.Futures;
+import dev.memdi.api.jdk.Words;
 import dev.memdi.api.resharding.ReshardingMessage;
 import dev.memdi.api.resharding.ReshardingRecord;
 import dev.memdi.api.resharding.ShardGeneration;
@@ -267,7 +268,7 @@ final class DriverLoop {
           LOG.info(
               "keyspace {}: copying {} into {}",
               initial.name(),
-              ShardGeneration.count(from.shards()),
+              Words.counted(from.shards(), "shard"),
               to.shards());
           running = Optional.of(new Running(to, parts.copies().start(from, to)));
         });
@@ -289,7 +290,7 @@ final class DriverLoop {
         "%s from %s to %d"
             .formatted(
                 initial.name(),
-                ShardGeneration.count(basis.shards.serving().shards()),
+                Words.counted(basis.shards.serving().shards(), "shard"),
                 next.serving().shards());
     String self = parts.peers().self().name();
     var operation =

@@ -6,8 +6,8 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.KeyspaceSize;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Quota;
+import dev.memdi.api.jdk.Words;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -49,16 +49,16 @@ public record KeyspacesJson(List<Entry> keyspaces, @OmitIfEmpty List<Unused> unu
           keyspace.name(),
           keyspace.first(),
           keyspace.shards(),
-          word(keyspace.durability()),
-          word(keyspace.onMajorityLoss()),
-          word(keyspace.ack()),
-          word(keyspace.read()),
+          Words.of(keyspace.durability()),
+          Words.of(keyspace.onMajorityLoss()),
+          Words.of(keyspace.ack()),
+          Words.of(keyspace.read()),
           keyspace.isLeaderless() ? "leaderless" : "leader",
           leaderless
               .map(LeaderlessKeyspace::copies)
               .filter(count -> count != LeaderlessKeyspace.EVERYWHERE),
           siblings.map(rule -> rule.shown() ? "siblings" : "last").orElse(""),
-          siblings.filter(rule -> rule.shown()).map(rule -> word(rule.blind())).orElse(""),
+          siblings.filter(rule -> rule.shown()).map(rule -> Words.of(rule.blind())).orElse(""),
           size.map(KeyspaceSize::keys),
           size.map(KeyspaceSize::bytes),
           Optional.of(keyspace.quota()).filter(quota -> !quota.equals(Quota.NONE)).map(Limits::of),
@@ -104,8 +104,4 @@ public record KeyspacesJson(List<Entry> keyspaces, @OmitIfEmpty List<Unused> unu
 
   /** The nodes that have data of a keyspace on disk and don't use it. */
   public record Unused(String keyspace, List<String> nodes) {}
-
-  static String word(Enum<?> constant) {
-    return constant.name().toLowerCase(Locale.ROOT);
-  }
 }

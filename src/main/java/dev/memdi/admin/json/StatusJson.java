@@ -6,6 +6,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.EngineUsage;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
+import dev.memdi.api.jdk.Words;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -65,8 +66,8 @@ public final class StatusJson {
       return new Replica(
           replica.shard(),
           keyspaceOf.apply(replica.shard()),
-          KeyspacesJson.word(replica.role()),
-          KeyspacesJson.word(replica.recall()).replace('_', '-'),
+          Words.of(replica.role()),
+          Words.of(replica.recall()).replace('_', '-'),
           replica.term(),
           replica.votedFor().map(Id::of),
           replica.leader().map(Id::of),

@@ -1,8 +1,7 @@
 package dev.memdi.api.admin;
 
 import dev.memdi.api.ByteSize;
-import dev.memdi.api.resharding.ShardGeneration;
-import java.util.Locale;
+import dev.memdi.api.jdk.Words;
 import java.util.Optional;
 
 /**
@@ -43,7 +42,7 @@ public record ReshardingStatus(
 
     /** The name in JSON and metrics. */
     public String label() {
-      return name().toLowerCase(Locale.ROOT);
+      return Words.of(this);
     }
   }
 
@@ -56,7 +55,7 @@ public record ReshardingStatus(
 
   /** One line for operators. */
   public String summary() {
-    String present = ShardGeneration.count(shards);
+    String present = Words.counted(shards, "shard");
     String text =
         switch (phase) {
           case IDLE ->

@@ -34,11 +34,6 @@ public record ShardGeneration(int first, int shards) {
         : Optional.empty();
   }
 
-  /** Returns {@code 1 shard} or {@code 8 shards}. */
-  public static String count(int shards) {
-    return shards + (shards == 1 ? " shard" : " shards");
-  }
-
   /** The keyspace with these shards in place of its own. */
   public Keyspace applyTo(Keyspace keyspace) {
     return new Keyspace(

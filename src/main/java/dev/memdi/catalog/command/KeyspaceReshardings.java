@@ -7,8 +7,8 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Operation;
 import dev.memdi.api.admin.ReshardingStatus;
+import dev.memdi.api.jdk.Words;
 import dev.memdi.api.resharding.ReshardingRecord;
-import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.KeyspaceShards;
 import dev.memdi.catalog.entry.ReshardingEntries;
@@ -56,7 +56,7 @@ record KeyspaceReshardings(
       ClusterCatalog catalog, Keyspace initial, int shards, boolean isDryRun) {
     KeyspaceShards present = catalog.keyspaces().shardsOf(initial);
     String name = initial.name();
-    String count = ShardGeneration.count(present.serving().shards());
+    String count = Words.counted(present.serving().shards(), "shard");
     int running = ReshardingEntries.read(catalog, name).target();
     if (shards < 1 || shards > Keyspaces.MOST_SHARDS) {
       return impossible("a keyspace has 1 to 1024 shards, not " + shards);
@@ -145,7 +145,7 @@ record KeyspaceReshardings(
           return before.phase() == ReshardingStatus.Phase.IDLE
               ? impossible(
                   "keyspace %s is not being resharded: it has %s"
-                      .formatted(name, ShardGeneration.count(before.shards())))
+                      .formatted(name, Words.counted(before.shards(), "shard")))
               : setTarget(name, 0, () -> awaitCancellation(initial, before.shards()));
         });
   }
@@ -160,7 +160,7 @@ record KeyspaceReshardings(
         .thenApply(hasEnded -> {
           int shards = present.get().serving().shards();
           String has =
-              "keyspace %s has %s".formatted(initial.name(), ShardGeneration.count(shards));
+              "keyspace %s has %s".formatted(initial.name(), Words.counted(shards, "shard"));
           if (!hasEnded) {
             return new Verdict.Accepted(
                 "the resharding will be cancelled unless it has switched already: see memdi status");

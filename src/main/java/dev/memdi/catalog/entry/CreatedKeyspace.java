@@ -10,6 +10,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.Quota;
 import dev.memdi.api.Siblings;
+import dev.memdi.api.jdk.Words;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -113,10 +114,10 @@ public record CreatedKeyspace(
     return QuotaEntries.entry(keyspace.quota())
         .with("first", Integer.toString(keyspace.first()))
         .with("shards", Integer.toString(keyspace.shards()))
-        .with("durability", word(keyspace.durability()))
-        .with("on-majority-loss", word(keyspace.onMajorityLoss()))
-        .with("ack", word(keyspace.ack()))
-        .with("read", word(keyspace.read()))
+        .with("durability", Words.of(keyspace.durability()))
+        .with("on-majority-loss", Words.of(keyspace.onMajorityLoss()))
+        .with("ack", Words.of(keyspace.ack()))
+        .with("read", Words.of(keyspace.read()))
         .with(INITIAL_VOTERS, InitialVoter.text(initialVoters));
   }
 
@@ -166,10 +167,6 @@ public record CreatedKeyspace(
     }
   }
 
-  private static String word(Enum<?> value) {
-    return value.name().toLowerCase(Locale.ROOT);
-  }
-
   private static <E extends Enum<E>> E value(Class<E> type, String word) {
     return Enum.valueOf(type, word.toUpperCase(Locale.ROOT));
   }
@@ -183,11 +180,11 @@ public record CreatedKeyspace(
         CatalogEntry.EMPTY
             .with(MODE, LEADERLESS)
             .with("number", Integer.toString(keyspace.number()))
-            .with("durability", word(keyspace.durability()))
-            .with("ack", word(keyspace.ack()))
-            .with("read", word(keyspace.read()))
+            .with("durability", Words.of(keyspace.durability()))
+            .with("ack", Words.of(keyspace.ack()))
+            .with("read", Words.of(keyspace.read()))
             .with("merge", keyspace.siblings().shown() ? SIBLINGS : "last")
-            .with("blind", word(keyspace.siblings().blind()));
+            .with("blind", Words.of(keyspace.siblings().blind()));
     return keyspace.copies() == LeaderlessKeyspace.EVERYWHERE
         ? entry
         : entry.with(COPIES, Integer.toString(keyspace.copies()));

@@ -1,5 +1,6 @@
 package dev.memdi.cli.local;
 
+import dev.memdi.api.jdk.Words;
 import dev.memdi.cli.client.ClusterTls;
 import dev.memdi.cli.client.NodesOption;
 import java.io.IOException;
@@ -80,7 +81,7 @@ final class LocalCluster {
   }
 
   private synchronized void startAll() throws IOException {
-    print("starting " + nodes(nodes.size()));
+    print("starting " + Words.counted(nodes.size(), "node"));
     for (LocalNode node : nodes) {
       if (stopping) {
         return;
@@ -157,7 +158,7 @@ final class LocalCluster {
       return;
     }
     long begun = System.nanoTime();
-    print("stopping " + nodes(alive.size()));
+    print("stopping " + Words.counted(alive.size(), "node"));
     alive.forEach(Process::destroy);
     for (Process process : alive) {
       awaitEnd(process, STOP_PATIENCE.toNanos() - (System.nanoTime() - begun));
@@ -217,10 +218,6 @@ final class LocalCluster {
 
   private static String sentinel(LocalNode node) {
     return "127.0.0.1:" + node.portOf("--sentinel").orElse(node.respPort());
-  }
-
-  private static String nodes(int count) {
-    return count == 1 ? "1 node" : count + " nodes";
   }
 
   private static String seconds(long since) {

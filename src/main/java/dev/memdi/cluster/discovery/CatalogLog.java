@@ -1,12 +1,12 @@
 package dev.memdi.cluster.discovery;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.api.jdk.Words;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -82,11 +82,7 @@ public record CatalogLog(
   /** One word: {@code generation/content/term/index/replica/voter,voter}. */
   String text() {
     String all = voters.stream().map(NodeId::toString).collect(Collectors.joining(","));
-    return "%d/%s/%d/%d/%s/%s".formatted(generation, word(content), term, index, replica, all);
-  }
-
-  private static String word(Content content) {
-    return content.name().toLowerCase(Locale.ROOT);
+    return "%d/%s/%d/%d/%s/%s".formatted(generation, Words.of(content), term, index, replica, all);
   }
 
   /** Empty if this release can't read it. */
@@ -101,9 +97,7 @@ public record CatalogLog(
     String list = parts[5].isEmpty() ? parts[4] : parts[4] + "," + parts[5];
     List<NodeId> nodes = Arrays.stream(list.split(",", -1)).flatMap(CatalogLog::node).toList();
     return nodes.size() == list.split(",", -1).length
-        ? Stream.of(Content.values())
-            .filter(content -> word(content).equals(parts[1]))
-            .findFirst()
+        ? Words.parse(Content.class, parts[1])
             .map(content ->
                 new CatalogLog(
                     nodes.getFirst(),

@@ -1,11 +1,11 @@
 package dev.memdi.cluster.discovery;
 
+import dev.memdi.api.jdk.Words;
 import dev.memdi.cluster.discovery.Formation.Answer;
 import dev.memdi.cluster.discovery.Formation.Standing;
 import dev.memdi.config.Address;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -49,7 +49,7 @@ sealed interface PeerMessage {
           .formatted(
               round,
               from,
-              word(answer.standing()),
+              Words.of(answer.standing()),
               answer.unchanged().toMillis(),
               answer.found().stream().map(Address::toString).collect(Collectors.joining(",")),
               answer.former().age(),
@@ -59,16 +59,9 @@ sealed interface PeerMessage {
     }
   }
 
-  private static String word(Standing standing) {
-    return standing.name().toLowerCase(Locale.ROOT);
-  }
-
   /** A later release may have other reasons not to be counted. */
   private static Standing standing(String word) {
-    return Stream.of(Standing.values())
-        .filter(standing -> word(standing).equals(word))
-        .findFirst()
-        .orElse(Standing.MEMBER);
+    return Words.parse(Standing.class, word).orElse(Standing.MEMBER);
   }
 
   /** Empty if this release does not know such a message. */

@@ -7,6 +7,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.api.jdk.Words;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
@@ -46,10 +47,7 @@ public final class BloomCommands {
     }
 
     static InfoField named(Bytes argument) {
-      String name = Arguments.latin1(argument);
-      return Stream.of(values())
-          .filter(field -> field.name().equalsIgnoreCase(name))
-          .findFirst()
+      return Words.parseAnyCase(InfoField.class, Arguments.latin1(argument))
           .orElseThrow(() -> new CommandException("ERR Invalid information value"));
     }
 

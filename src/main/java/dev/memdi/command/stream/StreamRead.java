@@ -152,7 +152,7 @@ final class StreamRead {
           long given = in.integer(at++);
           count = given > 0 ? given : Long.MAX_VALUE;
         }
-        case "BLOCK" -> timeout = timeout(at++);
+        case "BLOCK" -> timeout = in.timeoutInMillis(at++);
         case "GROUP" -> {
           var _ = in.argument(at + 1);
           checkIsOfGroup("GROUP");
@@ -177,19 +177,6 @@ final class StreamRead {
           "ERR Unbalanced '%s' list of streams: for each stream key an ID or '%s' must be specified."
               .formatted(in.command(), isOfGroup ? ">" : "$"));
     }
-  }
-
-  private long timeout(int at) {
-    long millis =
-        in.integer(
-            at, Long.MIN_VALUE, Long.MAX_VALUE, "ERR timeout is not an integer or out of range");
-    if (millis < 0) {
-      throw new CommandException("ERR timeout is negative");
-    }
-    if (millis > Long.MAX_VALUE - in.epochMillis()) {
-      throw new CommandException("ERR timeout is out of range");
-    }
-    return millis;
   }
 
   private long minIdle(int at) {

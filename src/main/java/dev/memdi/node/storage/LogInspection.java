@@ -1,6 +1,7 @@
 package dev.memdi.node.storage;
 
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.jdk.Words;
 import dev.memdi.durable.Inspection;
 import dev.memdi.durable.disk.ReadOnlyDisk;
 import dev.memdi.durable.journal.Damage;
@@ -43,7 +44,7 @@ public final class LogInspection {
           records == 0
               ? "no events"
               : "events %d..%d in %s, %d bytes"
-                  .formatted(first, last, count(records, "record"), bytes);
+                  .formatted(first, last, Words.counted(records, "record"), bytes);
       return what
           + (deletedTo == 0 ? "" : "; deleted up to " + deletedTo)
           + (snapshot == 0 ? "" : "; snapshot of " + snapshot);
@@ -99,7 +100,7 @@ public final class LogInspection {
             segment.file(),
             segment.sealed() ? "sealed" : "open",
             segment.compressed() ? ", compressed" : "",
-            count(segment.records(), "record"),
+            Words.counted(segment.records(), "record"),
             segment.bytes());
       }
       case InspectionFinding.Events events -> {
@@ -150,7 +151,7 @@ public final class LogInspection {
         snapshot.file(),
         snapshot.id(),
         snapshot.sequenceNr(),
-        count(snapshot.chunks(), "chunk"),
+        Words.counted(snapshot.chunks(), "chunk"),
         snapshot.bytes());
     String head = describe(snapshot.head(), snapshot.file(), 0);
     if (records) {
@@ -196,14 +197,10 @@ public final class LogInspection {
     lives.forEach((id, life) -> out.printf("%s: %s%n", id, life));
     out.printf(
         "%s, %s, %s: %s%n",
-        count(segments, "segment"),
-        count(snapshots, "snapshot"),
-        count(lives.size(), "persistence id"),
-        wrong == 0 ? "nothing is wrong" : count(wrong, "thing") + " wrong");
+        Words.counted(segments, "segment"),
+        Words.counted(snapshots, "snapshot"),
+        Words.counted(lives.size(), "persistence id"),
+        wrong == 0 ? "nothing is wrong" : Words.counted(wrong, "thing") + " wrong");
     return wrong == 0;
-  }
-
-  private static String count(long count, String what) {
-    return "%d %s%s".formatted(count, what, count == 1 ? "" : "s");
   }
 }

@@ -1,5 +1,7 @@
 package dev.memdi.placement.core;
 
+import dev.memdi.api.jdk.Words;
+
 /**
  * The catalog's record of the primary.
  *
@@ -31,12 +33,7 @@ public record PrimaryRecord(String node, boolean gathers, Reason why, long age) 
 
     /** The reason of that name. One of a later version counts as a request. */
     public static Reason named(String name) {
-      for (Reason reason : values()) {
-        if (reason.name().equalsIgnoreCase(name)) {
-          return reason;
-        }
-      }
-      return REQUEST;
+      return Words.parseAnyCase(Reason.class, name).orElse(REQUEST);
     }
 
     public String text() {

@@ -1,5 +1,6 @@
 package dev.memdi.placement.core;
 
+import dev.memdi.api.jdk.Words;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -83,7 +84,7 @@ public final class ZoneLoss {
     if (quorum.hasMajority(outside)) {
       SortedSet<String> silent = new TreeSet<>(quorum.voters());
       silent.removeAll(quorum.answering());
-      return "Bring back or replace " + listed(silent);
+      return "Bring back or replace " + Words.listed(silent);
     }
     if (usableInZones.size() < ENOUGH) {
       return "Add a node with data in a third zone";
@@ -113,14 +114,7 @@ public final class ZoneLoss {
         parts.add(
             of.getFirst().isEmpty()
                 ? "the catalog"
-                : "%d %s%s of %s"
-                    .formatted(count, of.getFirst(), count == 1 ? "" : "s", of.getLast())));
-    return listed(parts);
-  }
-
-  /** The first few names, with commas. */
-  public static String listed(Collection<String> names) {
-    return names.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))
-        + (names.size() > MAX_NAMED ? ", …" : "");
+                : Words.counted(count, of.getFirst()) + " of " + of.getLast()));
+    return Words.listed(parts);
   }
 }

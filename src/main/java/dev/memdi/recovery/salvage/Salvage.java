@@ -1,8 +1,7 @@
 package dev.memdi.recovery.salvage;
 
-import static dev.memdi.recovery.salvage.SalvageReport.counted;
-
 import dev.memdi.api.Keyspace;
+import dev.memdi.api.jdk.Words;
 import dev.memdi.recovery.replay.ShardReplay;
 import dev.memdi.recovery.salvage.Survivors.StoredKeyspace;
 import java.io.IOException;
@@ -17,8 +16,6 @@ import java.util.Optional;
  * long work begins. {@link #run} then replays one shard at a time.
  */
 public final class Salvage {
-  private static final int MAX_NAMED = 10;
-
   /** What all parts of a salvage use. */
   record Context(
       Survivors survivors, SalvageRules rules, ShardReplay.Spill spill, SalvageOutput out) {
@@ -113,7 +110,8 @@ public final class Salvage {
         for (PartitionSalvage partition : partitionsOf(keyspace)) {
           keys += partition.salvage(number++, nowMillis);
         }
-        report.found.add("leaderless %s: %s".formatted(keyspace.name(), counted(keys, "key")));
+        report.found.add(
+            "leaderless %s: %s".formatted(keyspace.name(), Words.counted(keys, "key")));
         report.warnings.add(
             "keyspace %s is leaderless, so it may lack writes that only other nodes had"
                 .formatted(keyspace.name()));
@@ -179,9 +177,7 @@ public final class Salvage {
                   keyspace.name(),
                   unsure.size() == shardsOf(keyspace).size()
                       ? "any shard"
-                      : (unsure.size() == 1 ? "shard " : "shards ")
-                          + String.join(", ", unsure.stream().limit(MAX_NAMED).toList())
-                          + (unsure.size() > MAX_NAMED ? ", …" : "")));
+                      : (unsure.size() == 1 ? "shard " : "shards ") + Words.listed(unsure)));
     }
   }
 

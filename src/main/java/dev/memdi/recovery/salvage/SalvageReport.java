@@ -23,8 +23,4 @@ public final class SalvageReport {
   public List<String> losses() {
     return List.copyOf(losses);
   }
-
-  static String counted(long count, String what) {
-    return count + " " + what + (count == 1 ? "" : "s");
-  }
 }

@@ -1,6 +1,6 @@
 package dev.memdi.recovery.salvage;
 
-import static dev.memdi.recovery.salvage.SalvageReport.counted;
+import static dev.memdi.api.jdk.Words.counted;
 
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Operation;

@@ -2,6 +2,7 @@ package dev.memdi.resharding.core;
 
 import dev.memdi.api.ByteSize;
 import dev.memdi.api.jdk.BinarySearch;
+import dev.memdi.api.jdk.Words;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.placement.core.Space;
 import java.util.function.IntPredicate;
@@ -33,9 +34,7 @@ public record Remedy(int nodes, String text) {
     ClusterSurvey then = awaitsNode ? cluster.withMoreNodes(1) : cluster;
     int cuts = first(STEPS - 1, steps -> fits.test(then.shrunk(from, 1 - (double) steps / STEPS)));
     String text =
-        nodes == 0
-            ? "Give the nodes more space"
-            : "Add %d more %s".formatted(nodes, nodes == 1 ? "node" : "nodes");
+        nodes == 0 ? "Give the nodes more space" : "Add " + Words.counted(nodes, "more node");
     if (cuts == 0) {
       return new Remedy(nodes, text);
     }

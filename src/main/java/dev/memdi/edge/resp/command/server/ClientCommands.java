@@ -3,7 +3,6 @@ package dev.memdi.edge.resp.command.server;
 import static dev.memdi.edge.resp.command.CommandRow.help;
 import static dev.memdi.edge.resp.command.CommandRow.parent;
 import static dev.memdi.edge.resp.command.CommandRow.server;
-import static dev.memdi.edge.resp.plan.Errors.refuseIf;
 
 import dev.memdi.access.Need;
 import dev.memdi.api.Ack;
@@ -12,6 +11,7 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.admin.AdminCommand;
+import dev.memdi.api.jdk.Words;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
@@ -79,10 +79,7 @@ public final class ClientCommands {
     if (!mode.equals("ALL") && !mode.equals("WRITE")) {
       throw new CommandException("ERR CLIENT PAUSE mode must be WRITE or ALL");
     }
-    String notAnInteger = "ERR timeout is not an integer or out of range";
-    long millis = call.in().integer(2, Long.MIN_VALUE, Long.MAX_VALUE, notAnInteger);
-    refuseIf(millis < 0, "timeout is negative");
-    refuseIf(millis > Long.MAX_VALUE - call.epochMillis(), "timeout is out of range");
+    long millis = call.in().timeoutInMillis(2);
     if (call.router().keyspace().isLeaderless()) {
       throw new CommandException(Refusal.Invalid.needsLeader("CLIENT PAUSE"));
     }
@@ -199,7 +196,7 @@ public final class ClientCommands {
 
   private static Plan ack(Call call) {
     if (call.size() == 2) {
-      return new Plan.Now(() -> Reply.bulk(lower(call.client().ack())));
+      return new Plan.Now(() -> Reply.bulk(Words.of(call.client().ack())));
     }
     Ack ack = choice(call, Ack.values());
     Keyspace keyspace = call.router().keyspace();
@@ -209,14 +206,14 @@ public final class ClientCommands {
           new Refusal.AckUnavailable(
               ack,
               "the durability of keyspace %s is %s and not sync"
-                  .formatted(keyspace.name(), lower(keyspace.durability()))));
+                  .formatted(keyspace.name(), Words.of(keyspace.durability()))));
     }
     return Plan.ok(() -> call.client().setAck(ack));
   }
 
   private static Plan consistency(Call call) {
     if (call.size() == 2) {
-      return new Plan.Now(() -> Reply.bulk(lower(call.client().read())));
+      return new Plan.Now(() -> Reply.bulk(Words.of(call.client().read())));
     }
     Consistency read = choice(call, Consistency.values());
     CommandException.throwIf(call.router().keyspace().refuseMode(read));
@@ -252,9 +249,5 @@ public final class ClientCommands {
       throw CommandException.syntax();
     }
     return call.in().choice(2, choices, CommandException::syntax);
-  }
-
-  private static String lower(Enum<?> choice) {
-    return choice.name().toLowerCase(Locale.ROOT);
   }
 }
