@@ -12,71 +12,64 @@ import java.util.function.Predicate;
  * bytes that sort like numbers, followed by the key itself. A hash whose fields have TTLs is there
  * once, at its {@linkplain StoredValue#nextDeadline earliest deadline}.
  */
-public final class Deadlines {
+public abstract class Deadlines {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
   private static final byte[] FIRST = {};
 
-  /** Holds the entries. */
-  public interface Rows {
-    void add(StoredValue row);
+  /** Deadlines in the heap. */
+  public static final class InTree extends Deadlines {
+    private final BPlusTree tree;
 
-    void remove(byte[] key);
+    public InTree() {
+      this(BPlusTree.packed());
+    }
 
-    /** Visits the rows from the first on, until the visitor stops. */
-    void scan(BPlusTree.Visitor visitor);
+    InTree(BPlusTree tree) {
+      this.tree = tree;
+    }
 
-    /** All rows, for reads from any place. */
-    OrderedCells cells();
-
-    /** The table gets other contents: forgets the rows in the heap. */
-    void reset();
-  }
-
-  private record RowsInTree(BPlusTree tree) implements Rows {
     @Override
-    public void add(StoredValue row) {
+    protected void addRow(StoredValue row) {
       tree.put(row);
     }
 
     @Override
-    public void remove(byte[] key) {
+    protected void removeRow(byte[] key) {
       tree.remove(key);
     }
 
     @Override
-    public void scan(BPlusTree.Visitor visitor) {
+    protected void scan(BPlusTree.Visitor visitor) {
       tree.scan(FIRST, true, visitor);
     }
 
     @Override
-    public OrderedCells cells() {
+    protected OrderedCells rows() {
       return tree;
     }
 
     @Override
-    public void reset() {
+    public void clear() {
       tree.clear();
     }
   }
 
-  private final Rows entries;
+  protected abstract void addRow(StoredValue row);
 
-  /** Deadlines in the heap. */
-  public Deadlines() {
-    this(BPlusTree.packed());
-  }
+  protected abstract void removeRow(byte[] key);
 
-  Deadlines(BPlusTree tree) {
-    this(new RowsInTree(tree));
-  }
+  /** Visits the rows from the first on, until the visitor stops. */
+  protected abstract void scan(BPlusTree.Visitor visitor);
 
-  public Deadlines(Rows entries) {
-    this.entries = entries;
-  }
+  /** All rows, for reads from any place. */
+  protected abstract OrderedCells rows();
+
+  /** The table gets other contents: forgets the rows in the heap. */
+  public abstract void clear();
 
   public void add(byte[] key, long deadline) {
-    entries.add(stored(key, deadline));
+    addRow(stored(key, deadline));
   }
 
   /** The entry that is stored for a key in addition to the table's. */
@@ -86,13 +79,13 @@ public final class Deadlines {
   }
 
   public void remove(byte[] key, long deadline) {
-    entries.remove(entry(key, deadline));
+    removeRow(entry(key, deadline));
   }
 
   /** The earliest deadline, or {@link StoredValue#NO_DEADLINE}. */
   public long next() {
     long[] next = {StoredValue.NO_DEADLINE};
-    entries.scan(entry -> {
+    scan(entry -> {
       next[0] = deadline(entry.key().array());
       return false;
     });
@@ -104,11 +97,7 @@ public final class Deadlines {
    * visitor returns false.
    */
   public void due(long shardTime, Predicate<byte[]> visitor) {
-    entries.scan(row -> deadline(row.key().array()) <= shardTime && visitor.test(keyOf(row)));
-  }
-
-  OrderedCells rows() {
-    return entries.cells();
+    scan(row -> deadline(row.key().array()) <= shardTime && visitor.test(keyOf(row)));
   }
 
   /** The place of the first row with that deadline. */
@@ -120,10 +109,6 @@ public final class Deadlines {
   public static byte[] keyOf(StoredValue row) {
     byte[] entry = row.key().array();
     return Arrays.copyOfRange(entry, Long.BYTES, entry.length);
-  }
-
-  public void clear() {
-    entries.reset();
   }
 
   static byte[] entry(byte[] key, long deadline) {

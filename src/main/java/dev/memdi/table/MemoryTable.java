@@ -91,7 +91,7 @@ public final class MemoryTable extends Table {
   }
 
   private MemoryTable(BPlusTree deadlineTree, LongUnaryOperator heapOfArray) {
-    super(new Deadlines(deadlineTree));
+    super(new Deadlines.InTree(deadlineTree));
     this.elementTree = BPlusTree.packed(heapOfArray);
     this.deadlineTree = deadlineTree;
   }

@@ -49,7 +49,7 @@ public final class EngineRows implements TableRows {
     this.sizes = store.tree(RowKind.SIZE);
     this.elements = store.tree(RowKind.ELEMENT);
     this.cells = new EngineCells(keys, sizes, elements);
-    this.deadlines = new Deadlines(new LayeredDeadlines(store));
+    this.deadlines = new LayeredDeadlines(store);
   }
 
   /** Whether nothing was ever written, so that no store is needed. */

@@ -79,7 +79,7 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
   private static TableRows noRows(Optional<ReplicaStores> stores) {
     return stores.isPresent()
         ? new EngineRows(stores.get())
-        : new TreeRows(new BPlusTree(), new Deadlines());
+        : new TreeRows(new BPlusTree(), new Deadlines.InTree());
   }
 
   @Override

@@ -12,7 +12,7 @@ import java.util.Objects;
  * before the first row, and a scan over these is slow. So the earliest rows are also in the heap,
  * and scans of the store begin behind them.
  */
-public final class LayeredDeadlines implements Deadlines.Rows {
+public final class LayeredDeadlines extends Deadlines {
   private static final long LOADED_BYTES = 16 << 10;
   private static final long MAX_BYTES = 256 << 10;
   private static final byte[] FIRST = {};
@@ -29,7 +29,7 @@ public final class LayeredDeadlines implements Deadlines.Rows {
   }
 
   @Override
-  public void add(StoredValue row) {
+  protected void addRow(StoredValue row) {
     rows.write(row);
     if (Arrays.compareUnsigned(row.key().array(), bound) < 0) {
       earliest.put(row);
@@ -41,13 +41,13 @@ public final class LayeredDeadlines implements Deadlines.Rows {
   }
 
   @Override
-  public void remove(byte[] key) {
+  protected void removeRow(byte[] key) {
     rows.delete(key);
     earliest.remove(key);
   }
 
   @Override
-  public void scan(BPlusTree.Visitor visitor) {
+  protected void scan(BPlusTree.Visitor visitor) {
     if (earliest.count() == 0) {
       load();
     }
@@ -59,13 +59,13 @@ public final class LayeredDeadlines implements Deadlines.Rows {
   }
 
   @Override
-  public OrderedCells cells() {
+  protected OrderedCells rows() {
     return rows;
   }
 
   /** The store has other rows now, because it was restored. */
   @Override
-  public void reset() {
+  public void clear() {
     earliest.clear();
     bound = FIRST;
   }

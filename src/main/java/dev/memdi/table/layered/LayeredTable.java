@@ -30,7 +30,7 @@ public final class LayeredTable extends Table {
   }
 
   LayeredTable(LayeredStore store, Function<OrderedCells, RankCache> newRanks) {
-    super(new Deadlines(new LayeredDeadlines(store)));
+    super(new LayeredDeadlines(store));
     this.store = store;
     this.keys = store.tree(RowKind.KEY);
     this.elements = new LayeredElements(store, newRanks);
@@ -141,7 +141,7 @@ public final class LayeredTable extends Table {
     Builder(ReplicaStores stores) {
       this.stores = stores;
       this.table = new LayeredTable(stores);
-      this.deadlines = new Deadlines(new LayeredDeadlines(table.store));
+      this.deadlines = new LayeredDeadlines(table.store);
     }
 
     @Override
