@@ -28,6 +28,8 @@ public interface NodeReport {
 
   ShardStates shardStates();
 
+  LeaderlessBoard leaderlessBoard();
+
   /** The names of all keyspaces that clients can use. */
   default List<String> keyspaces() {
     Stream<String> led =
@@ -99,17 +101,8 @@ public interface NodeReport {
   /** Whether the node is a voter of the catalog's shard, or takes no part in a catalog. */
   boolean votesInCatalog();
 
-  /** A partition of a leaderless keyspace begins to get data that it lacks, or has all. */
-  void catchesUp(String keyspace, boolean catchesUp);
-
   /** Counts an expired key of a leaderless keyspace. */
   void keyExpired();
-
-  /** A write of this node was replaced by another one of the same time. */
-  void replaced(Status.Loss write);
-
-  /** A leaderless keyspace of which this node still lacks data that others have. */
-  Optional<String> catchingUp();
 
   /**
    * Whether the replica of that shard has still to apply the long log that it started with, or the

@@ -91,7 +91,8 @@ public final class Readiness {
         new Readiness(node, report, view, settings, clusterReport, report::leaderMissing)
             .problem(count)
             .or(() -> behind(node, report, count))
-            .or(() -> report.catchingUp().map("catching up with keyspace "::concat));
+            .or(() ->
+                report.leaderlessBoard().catchingUp().map("catching up with keyspace "::concat));
     // While a replica gets its data, what else it seems to wait for is only a consequence.
     return judged(node, problem.map(text -> report.progress().orElse(text)));
   }

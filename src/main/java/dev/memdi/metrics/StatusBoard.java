@@ -1,5 +1,6 @@
 package dev.memdi.metrics;
 
+import dev.memdi.admin.LeaderlessBoard;
 import dev.memdi.admin.LeaderlessReport;
 import dev.memdi.admin.NodeReport;
 import dev.memdi.admin.Readiness;
@@ -391,8 +392,8 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   }
 
   @Override
-  public void replaced(Status.Loss write) {
-    leaderless.replaced(write);
+  public LeaderlessBoard leaderlessBoard() {
+    return leaderless;
   }
 
   @Override
@@ -521,16 +522,6 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
         .map(Status.Replica::role)
         .filter(role -> role != Status.Role.UNBORN && role != Status.Role.LEARNER)
         .isPresent();
-  }
-
-  @Override
-  public void catchesUp(String keyspace, boolean catchesUp) {
-    leaderless.catchesUp(keyspace, catchesUp);
-  }
-
-  @Override
-  public Optional<String> catchingUp() {
-    return leaderless.catchingUp();
   }
 
   @Override

@@ -5,7 +5,6 @@ import dev.memdi.api.Findings;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Seats;
-import dev.memdi.api.Status;
 import dev.memdi.api.resharding.ReplicaIndexes;
 import dev.memdi.api.resharding.SpaceReport;
 import dev.memdi.raft.environment.UnreadyIndexes;
@@ -113,18 +112,12 @@ public interface StubReport extends NodeReport {
   }
 
   @Override
-  default void catchesUp(String keyspace, boolean catchesUp) {}
+  default LeaderlessBoard leaderlessBoard() {
+    return new LeaderlessBoard();
+  }
 
   @Override
   default void keyExpired() {}
-
-  @Override
-  default void replaced(Status.Loss write) {}
-
-  @Override
-  default Optional<String> catchingUp() {
-    return Optional.empty();
-  }
 
   @Override
   default boolean isBehind(int shard) {

@@ -1,5 +1,6 @@
 package dev.memdi.node.partition;
 
+import dev.memdi.admin.LeaderlessBoard;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
@@ -313,6 +314,7 @@ public final class KeyspacePartitions {
   private PartitionListener listener(
       PartitionPlan plan, PartitionHistory history, PublishedKeys published) {
     PartitionsReport.Part part = report.part(plan.partition());
+    LeaderlessBoard board = parts.board().leaderlessBoard();
     return new PartitionListener() {
       @Override
       public void quorumChanged(ReadQuorum quorum) {
@@ -342,24 +344,22 @@ public final class KeyspacePartitions {
 
       @Override
       public void catchesUp(boolean catchesUp) {
-        parts.board().catchesUp(keyspace.name(), catchesUp);
+        board.catchesUp(keyspace.name(), catchesUp);
       }
 
       @Override
       public void replaced(Key key, Revision revision, long writer, long count) {
         if (!keyspace.siblings().shown()) {
-          parts
-              .board()
-              .replaced(
-                  new Status.Loss(
-                      keyspace.view().first() + plan.partition(),
-                      key,
-                      revision,
-                      writer,
-                      count,
-                      parts.clock().epochMillis(),
-                      true,
-                      "another node took a later write before it knew of this one"));
+          board.replaced(
+              new Status.Loss(
+                  keyspace.view().first() + plan.partition(),
+                  key,
+                  revision,
+                  writer,
+                  count,
+                  parts.clock().epochMillis(),
+                  true,
+                  "another node took a later write before it knew of this one"));
         }
       }
     };

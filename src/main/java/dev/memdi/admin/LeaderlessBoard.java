@@ -1,4 +1,4 @@
-package dev.memdi.metrics;
+package dev.memdi.admin;
 
 import dev.memdi.api.Status;
 import java.util.ArrayDeque;
@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The state that this node's leaderless keyspaces report. Thread-safe. */
-final class LeaderlessBoard {
+public final class LeaderlessBoard {
   private static final int MAX = 256;
   private static final int MAX_BYTES = 64 << 10;
 
@@ -17,7 +17,8 @@ final class LeaderlessBoard {
   private int bytes;
   private long lost;
 
-  synchronized void catchesUp(String keyspace, boolean catchesUp) {
+  /** A partition of a keyspace begins to get data that it lacks, or has all. */
+  public synchronized void catchesUp(String keyspace, boolean catchesUp) {
     if (catchesUp) {
       catchingUp.add(keyspace);
     } else {
@@ -25,12 +26,13 @@ final class LeaderlessBoard {
     }
   }
 
+  /** A keyspace of which this node still lacks data that others have. */
   synchronized Optional<String> catchingUp() {
     return catchingUp.stream().findFirst();
   }
 
-  /** Keeps a write that was replaced by a concurrent one, and forgets the oldest. */
-  synchronized void replaced(Status.Loss write) {
+  /** Keeps a write of this node that a concurrent one has replaced, and forgets the oldest. */
+  public synchronized void replaced(Status.Loss write) {
     lost++;
     writes.add(write);
     bytes += write.key().bytes().length();
@@ -40,7 +42,7 @@ final class LeaderlessBoard {
   }
 
   /** Adds the replaced writes to those that the replicas of shards have lost. */
-  synchronized Status.NodeLosses and(Status.NodeLosses others) {
+  public synchronized Status.NodeLosses and(Status.NodeLosses others) {
     List<Status.Loss> all = new ArrayList<>(others.losses());
     all.addAll(writes);
     return new Status.NodeLosses(
