@@ -505,11 +505,6 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     }
 
     @Override
-    public long millis() {
-      return setup.clock.nanos() / 1_000_000;
-    }
-
-    @Override
     public long epochMicros() {
       return setup.clock.epochMicros();
     }

@@ -85,10 +85,10 @@ interface CoordinatorHost {
   /** See {@link dev.memdi.store.AnswerDelivery#reportSlow}. Any thread may call it. */
   void reportSlow(ActorRef<Answers> edge, List<Answers.SlowStep> steps);
 
-  long millis();
+  long nanos();
 
-  default long nanos() {
-    return millis() * 1_000_000;
+  default long millis() {
+    return nanos() / 1_000_000;
   }
 
   /** The wall clock. */

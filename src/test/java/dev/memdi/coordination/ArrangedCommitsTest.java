@@ -817,8 +817,8 @@ class ArrangedCommitsTest {
     }
 
     @Override
-    public long millis() {
-      return millis;
+    public long nanos() {
+      return millis * 1_000_000;
     }
 
     @Override

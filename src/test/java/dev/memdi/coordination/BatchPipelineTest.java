@@ -559,8 +559,8 @@ class BatchPipelineTest implements CoordinatorHost {
   }
 
   @Override
-  public long millis() {
-    return millis;
+  public long nanos() {
+    return millis * 1_000_000;
   }
 
   @Override

@@ -426,8 +426,8 @@ final class CommitModel implements TransactionClients.Nodes {
     }
 
     @Override
-    public long millis() {
-      return now + clockOffset;
+    public long nanos() {
+      return (now + clockOffset) * 1_000_000;
     }
 
     @Override

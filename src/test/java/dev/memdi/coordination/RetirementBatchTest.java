@@ -291,7 +291,7 @@ class RetirementBatchTest {
     }
 
     @Override
-    public long millis() {
+    public long nanos() {
       return 0;
     }
 
