@@ -22,9 +22,7 @@ public interface CommandContext {
   long seed();
 
   /** The feature level whose behaviour the command has. A log entry keeps it. */
-  default int level() {
-    return ClusterView.Node.LATEST;
-  }
+  int level();
 
   /** The stored key for a name. Throws if it would be one of another database. */
   default Key keyOf(int database, Bytes name) {

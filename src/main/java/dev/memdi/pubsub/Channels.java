@@ -49,9 +49,7 @@ public final class Channels implements Peers.StatefulService {
     void missed(Bytes prefix);
 
     /** Whether that many times the limit of messages waits for the subscribers' threads. */
-    default boolean isCongested(Origin origin, int times) {
-      return false;
-    }
+    boolean isCongested(Origin origin, int times);
   }
 
   /** The receivers of one message. */

@@ -25,9 +25,7 @@ public final class WaitedKeys {
     long appliedIndex();
 
     /** If so, all polls are answered, so that their commands meet the refusal. */
-    default boolean refusesClients() {
-      return false;
-    }
+    boolean refusesClients();
 
     /** Whether all changes from that revision on are known. */
     boolean hasChanges(long from);
