@@ -82,16 +82,12 @@ public final class CatalogReplica {
     this.parts = parts;
     this.generation = generation;
     this.stored = stored;
-    this.session = spawner.session(number(generation));
+    this.session = spawner.session(number());
     this.direct = direct();
     this.router = new CreatedRouter(direct);
     if (!isWhole(stored.orElse(ClusterCatalog.NONE), generation)) {
       router.drop();
     }
-  }
-
-  private static int number(int generation) {
-    return Keyspaces.SYSTEM_SHARD + generation;
   }
 
   private Keyspace keyspace(int ofGeneration) {
@@ -172,8 +168,8 @@ public final class CatalogReplica {
     }
     PersistedGeneration valid = awaited.get();
     awaited = Optional.empty();
-    if (direct.keyspace().first() != number(generation)) {
-      session = spawner.session(number(generation));
+    if (direct.keyspace().first() != number()) {
+      session = spawner.session(number());
       direct = direct();
     }
     ShardSpawner.NodeSession present = session;
@@ -234,6 +230,6 @@ public final class CatalogReplica {
 
   /** The number of the replica's shard. */
   public int number() {
-    return number(generation);
+    return Keyspaces.SYSTEM_SHARD + generation;
   }
 }
