@@ -86,10 +86,6 @@ public final class AccessControl implements Access, AutoCloseable {
    * @param node the name of the node, for the audit log
    * @throws InvalidConfigException lists all problems of the file
    */
-  public AccessControl(AccessSettings settings, String node, Clock clock, MeterRegistry meters) {
-    this(settings, node, clock, meters, Cluster.none());
-  }
-
   public AccessControl(
       AccessSettings settings, String node, Clock clock, MeterRegistry meters, Cluster cluster) {
     this(settings, node, clock, meters, cluster, Secrets::pbkdf2, AddressLimits.Timer.REAL);

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -164,7 +165,8 @@ final class UserFile {
           }
         });
     Grants all = new Grants(grants);
-    return new Account(new User(name, names, all, SessionSeal.of(all, secrets)), secrets);
+    return new Account(
+        new User(name, names, all, SessionSeal.of(all, secrets)), secrets, Optional.empty());
   }
 
   private void readSecret(ConfigValue value, String path, List<StoredSecret> secrets) {

@@ -25,10 +25,6 @@ final class UserList {
       secrets = List.copyOf(secrets);
     }
 
-    Account(User user, List<StoredSecret> secrets) {
-      this(user, secrets, Optional.empty());
-    }
-
     boolean isEnabled() {
       return ruled.map(it -> it.rules().isEnabled()).orElse(true);
     }

@@ -67,7 +67,12 @@ class UserCommandTest {
   private Authentication authenticate(String name, String secret) {
     AccessSettings settings = new AccessSettings(file().toString(), false, "", false, false);
     try (AccessControl access =
-        new AccessControl(settings, "a", new SystemClock(), new SimpleMeterRegistry())) {
+        new AccessControl(
+            settings,
+            "a",
+            new SystemClock(),
+            new SimpleMeterRegistry(),
+            AccessControl.Cluster.none())) {
       return access
           .authenticate(new Origin("http", "192.0.2.1"), name, Bytes.utf8(secret))
           .toCompletableFuture()
