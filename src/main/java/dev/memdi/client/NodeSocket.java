@@ -49,7 +49,7 @@ public final class NodeSocket {
     this.plain = plain;
     this.out = new BufferedOutputStream(to, 64 * 1024);
     this.input = new TimedInput(from);
-    this.in = new RespReader(input);
+    this.in = new RespReader(input::read, StandardCharsets.UTF_8);
   }
 
   /** A new socket, and the map of the node's default keyspace. */

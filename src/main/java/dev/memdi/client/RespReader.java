@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.ProtocolException;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -35,10 +34,6 @@ public final class RespReader extends InputStream {
   private int from;
   private int to;
   private long fetched;
-
-  RespReader(InputStream in) {
-    this(in::read, StandardCharsets.UTF_8);
-  }
 
   /**
    * @param ofLines the encoding of simple strings and errors

@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RespReaderTest {
   private static RespReader reader(String text) {
-    return new RespReader(new ByteArrayInputStream(text.getBytes(StandardCharsets.ISO_8859_1)));
+    var in = new ByteArrayInputStream(text.getBytes(StandardCharsets.ISO_8859_1));
+    return new RespReader(in::read, StandardCharsets.UTF_8);
   }
 
   @Test

@@ -68,7 +68,7 @@ final class SilentNode implements AutoCloseable {
   }
 
   private void greet(Socket client) throws IOException, InterruptedException {
-    RespReader in = new RespReader(client.getInputStream());
+    RespReader in = new RespReader(client.getInputStream()::read, StandardCharsets.UTF_8);
     OutputStream out = client.getOutputStream();
     in.next();
     Thread.sleep(authentication);

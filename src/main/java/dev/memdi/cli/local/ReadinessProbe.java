@@ -15,10 +15,6 @@ record ReadinessProbe(boolean ready, String answer) {
   private static final int TIMEOUT_MILLIS = 2000;
 
   /** Sends {@code GET /health/ready} to the node at {@code url}. */
-  static ReadinessProbe ask(URI url) {
-    return ask(url, ClusterTls.SYSTEM);
-  }
-
   static ReadinessProbe ask(URI url, ClusterTls tls) {
     try {
       HttpURLConnection connection =

@@ -3,6 +3,7 @@ package dev.memdi.cli.local;
 import com.typesafe.config.Config;
 import dev.memdi.api.Durability;
 import dev.memdi.api.jdk.Directories;
+import dev.memdi.cli.client.ClusterTls;
 import dev.memdi.cli.server.NodeOptions;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -146,7 +147,8 @@ public final class TrainingCluster {
   private static void awaitReady(List<Integer> http) throws IOException, InterruptedException {
     long begun = System.nanoTime();
     for (int port : http) {
-      while (!ReadinessProbe.ask(URI.create("http://127.0.0.1:" + port)).ready()) {
+      URI url = URI.create("http://127.0.0.1:" + port);
+      while (!ReadinessProbe.ask(url, ClusterTls.SYSTEM).ready()) {
         if (System.nanoTime() - begun > PATIENCE.toNanos()) {
           throw new IOException("the nodes of the training run did not become ready in time");
         }

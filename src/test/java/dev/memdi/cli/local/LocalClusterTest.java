@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.memdi.Ports;
+import dev.memdi.cli.client.ClusterTls;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -125,11 +126,11 @@ class LocalClusterTest {
 
     ReadinessProbe said;
     do { // a slow machine may have had no time to answer
-      said = ReadinessProbe.ask(node.url());
+      said = ReadinessProbe.ask(node.url(), ClusterTls.SYSTEM);
     } while (said.answer().equals("does not answer yet"));
     assertThat(said).isEqualTo(new ReadinessProbe(false, "shard 3 has no leader"));
     http.stop(0);
-    assertThat(ReadinessProbe.ask(node.url()).ready()).isFalse();
+    assertThat(ReadinessProbe.ask(node.url(), ClusterTls.SYSTEM).ready()).isFalse();
   }
 
   @Test
