@@ -14,10 +14,6 @@ public record IndexAnswer(Optional<Header> header, Body body) {
   public static final IndexAnswer NO_INDEX =
       new IndexAnswer(Optional.empty(), new Failure("no such index"));
 
-  public IndexAnswer(Header header, Body body) {
-    this(Optional.of(header), body);
-  }
-
   /** An estimate of its memory. Short values take many times their encoded size. */
   public long decodedBytes() {
     return switch (body) {

@@ -8,6 +8,7 @@ import dev.memdi.search.query.ParsedQuery;
 import dev.memdi.search.shard.IndexAnswer;
 import dev.memdi.search.shard.IndexRequest;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,7 @@ public record PendingSearch(
     var header =
         new IndexAnswer.Header(
             stored.name(), stored.identity(), stored.version(), definition.prefixes());
-    return new IndexAnswer(header, body);
+    return new IndexAnswer(Optional.of(header), body);
   }
 
   /** The same request, which runs {@code fallback} if its indexer can't answer. */

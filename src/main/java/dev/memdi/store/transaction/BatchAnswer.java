@@ -24,12 +24,6 @@ public record BatchAnswer(
   /** A pop, and its position among the request's steps. The outcome has its elements. */
   public record Pop(int step, CommandCall call) {}
 
-  /** An answer without pops. */
-  public BatchAnswer(
-      long incarnation, long floor, long sequence, Outcome outcome, boolean provisional) {
-    this(incarnation, floor, sequence, outcome, provisional, List.of());
-  }
-
   /** The {@link #pops} of a request with these steps. */
   public static List<Pop> popsOf(List<Step> steps, Outcome outcome) {
     List<Pop> pops = new ArrayList<>();
@@ -52,6 +46,6 @@ public record BatchAnswer(
 
   /** The answer with its final outcome. */
   public BatchAnswer with(Outcome other) {
-    return new BatchAnswer(incarnation, floor, sequence, other, false);
+    return new BatchAnswer(incarnation, floor, sequence, other, false, List.of());
   }
 }

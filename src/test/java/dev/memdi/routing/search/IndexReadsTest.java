@@ -405,7 +405,7 @@ class IndexReadsTest {
               ? answer(submission.shard(), search)
               : new IndexAnswer.Info(Bytes.EMPTY, 0, 0, 0, 1, "", Bytes.EMPTY, "");
       IndexAnswer answer =
-          new IndexAnswer(new Header(INDEX, 1, version, List.of(Bytes.EMPTY)), body);
+          new IndexAnswer(Optional.of(new Header(INDEX, 1, version, List.of(Bytes.EMPTY))), body);
       Result result =
           Allowance.bound(
               IndexCodec.toResult(answer),

@@ -100,7 +100,8 @@ class IndexCodecTest {
             new IndexAnswer.Tags(List.of(A, BINARY)),
             new IndexAnswer.Info(A, 1, 2, 3, 0.5, "bad", BINARY, "full"),
             new Hits(9, Hits.NOT_KNN, hits))) {
-      IndexAnswer answer = new IndexAnswer(new Header(A, -5, 2, List.of(BINARY)), body);
+      IndexAnswer answer =
+          new IndexAnswer(Optional.of(new Header(A, -5, 2, List.of(BINARY))), body);
       assertThat(IndexCodec.readAnswer(IndexCodec.toResult(answer))).isEqualTo(answer);
       checksum.update(IndexCodec.encodedIn(IndexCodec.toResult(answer)).array());
     }

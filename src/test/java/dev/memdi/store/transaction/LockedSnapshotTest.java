@@ -59,7 +59,8 @@ class LockedSnapshotTest {
   void hasTheEpochAndTheDecision() {
     long epoch = ((CommitReply.Begun) send(new CommitMessage.Begin(1, 40))).epoch();
     restart();
-    var answer = new BatchAnswer(9, 1, 1, new Outcome.Refused(new Refusal.Overflow(KEY)), true);
+    var answer =
+        new BatchAnswer(9, 1, 1, new Outcome.Refused(new Refusal.Overflow(KEY)), true, List.of());
     var commit =
         new CommitMessage.Commit(
             new BatchId(1, epoch, 1),

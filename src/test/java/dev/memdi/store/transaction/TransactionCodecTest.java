@@ -52,7 +52,8 @@ class TransactionCodecTest {
           9,
           new Outcome.Done(
               new Result.Written(new Revision(4), true), new Assurance.Acknowledged(Ack.QUORUM)),
-          true);
+          true,
+          List.of());
   private static final CommitDecision DECISION =
       new CommitDecision(ID, 310, EFFECTS, List.of(ANSWER));
 
