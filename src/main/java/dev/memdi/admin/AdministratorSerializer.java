@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -111,11 +110,10 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
         }
       }
       case Administrator.Answer answer -> writeAnswer(answer, out);
-      case Administrator.Unwant unwant ->
-          out.putList(unwant.nodes(), node -> StatusCodec.writeNodeId(node, out));
-      case Administrator.Leave leave -> StatusCodec.writeNodeId(leave.node(), out);
+      case Administrator.Unwant unwant -> out.putList(unwant.nodes(), out::putNodeId);
+      case Administrator.Leave leave -> out.putNodeId(leave.node());
       case Administrator.Full(NodeId node, SpaceReport shortage) -> {
-        StatusCodec.writeNodeId(node, out);
+        out.putNodeId(node);
         writeShortage(shortage, out);
       }
     }
@@ -134,7 +132,7 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
       case Administrator.LossReport report -> StatusCodec.writeLosses(report.losses(), out);
       case Administrator.UsageReport report -> StatusCodec.writeUsage(report.usage(), out);
       case Administrator.StoredReport report -> {
-        StatusCodec.writeNodeId(report.from(), out);
+        out.putNodeId(report.from());
         out.putList(report.data().used(), out::putText);
         out.putList(report.data().unused(), out::putText);
       }
@@ -164,12 +162,10 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
           new Administrator.DescribeStored(in.takeVarint(), refs.read(in), in.takeText());
       case STORED_REPORT ->
           new Administrator.StoredReport(
-              in.takeVarint(),
-              StatusCodec.readNodeId(in),
-              new StoredData(readNames(in), readNames(in)));
-      case UNWANT -> new Administrator.Unwant(readNodes(in));
-      case LEAVE -> new Administrator.Leave(StatusCodec.readNodeId(in));
-      case FULL -> new Administrator.Full(StatusCodec.readNodeId(in), readShortage(in));
+              in.takeVarint(), in.takeNodeId(), new StoredData(readNames(in), readNames(in)));
+      case UNWANT -> new Administrator.Unwant(new TreeSet<>(in.takeList("nodes", in::takeNodeId)));
+      case LEAVE -> new Administrator.Leave(in.takeNodeId());
+      case FULL -> new Administrator.Full(in.takeNodeId(), readShortage(in));
       default -> throw unknown(name);
     };
   }
@@ -211,12 +207,7 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
     bytes.put(LOAN_BLOCKED, loan.blocked());
     bytes.values().removeIf(count -> count == 0);
     bytes.putAll(report.heap());
-    out.putList(
-        bytes.entrySet(),
-        shard -> {
-          out.putVarint(shard.getKey());
-          out.putSigned(shard.getValue());
-        });
+    out.putMap(bytes, shard -> out.putVarint(shard), out::putSigned);
     out.putList(report.inEngine(), shard -> out.putVarint(shard));
     out.putBoolean(report.diskIsFull());
     if (loan.borrowed() > 0 || report.logIsFull()) {
@@ -228,12 +219,8 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
   }
 
   private static SpaceReport readShortage(ByteReader in) {
-    int count = in.takeCount("shards");
-    Map<Integer, Long> bytes = new TreeMap<>();
-    for (int i = 0; i < count; i++) {
-      bytes.put(readShard(in), in.takeSigned());
-    }
-    List<Integer> inEngine = in.takeList("shards", () -> readShard(in));
+    Map<Integer, Long> bytes = in.takeMap("shards", new TreeMap<>(), in::takeShard, in::takeSigned);
+    List<Integer> inEngine = in.takeList("shards", in::takeShard);
     boolean diskIsFull = in.takeBoolean();
     var loan =
         new SpaceReport.Loan(
@@ -242,13 +229,5 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
             Objects.requireNonNullElse(bytes.remove(LOAN_BLOCKED), 0L));
     boolean logIsFull = in.remaining() > 0 && in.takeBoolean();
     return new SpaceReport(bytes, new TreeSet<>(inEngine), diskIsFull, loan, logIsFull);
-  }
-
-  private static int readShard(ByteReader in) {
-    return (int) in.takeUpTo(Integer.MAX_VALUE, "a shard");
-  }
-
-  private static SortedSet<NodeId> readNodes(ByteReader in) {
-    return new TreeSet<>(in.takeList("nodes", () -> StatusCodec.readNodeId(in)));
   }
 }

@@ -5,7 +5,6 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
-import dev.memdi.api.codec.StatusCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -178,8 +177,8 @@ final class LinkHandshake {
 
     byte[] encode() {
       ByteWriter out = new ByteWriter();
-      StatusCodec.writeNodeId(from, out);
-      StatusCodec.writeNodeId(to, out);
+      out.putNodeId(from);
+      out.putNodeId(to);
       out.putBytes(token);
       return out.toBytes().array();
     }
@@ -188,11 +187,8 @@ final class LinkHandshake {
      * @throws dev.memdi.api.codec.MalformedBytesException if the bytes are no such message
      */
     static Hello decode(byte[] bytes) {
-      ByteReader in = new ByteReader(bytes, 0, bytes.length);
-      Hello hello =
-          new Hello(StatusCodec.readNodeId(in), StatusCodec.readNodeId(in), in.takeBytes());
-      in.expectEnd();
-      return hello;
+      return ByteReader.decode(
+          Bytes.wrap(bytes), in -> new Hello(in.takeNodeId(), in.takeNodeId(), in.takeBytes()));
     }
   }
 }

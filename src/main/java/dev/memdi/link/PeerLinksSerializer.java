@@ -4,7 +4,6 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
-import dev.memdi.api.codec.StatusCodec;
 import dev.memdi.cluster.transport.ActorMessageSerializer;
 import java.io.NotSerializableException;
 import java.util.ArrayList;
@@ -35,8 +34,8 @@ public final class PeerLinksSerializer extends ActorMessageSerializer<PeerLinks.
   protected void write(PeerLinks.Remote message, ByteWriter out) {
     switch (message) {
       case PeerLinks.Offer offer -> {
-        StatusCodec.writeNodeId(offer.from(), out);
-        StatusCodec.writeNodeId(offer.to(), out);
+        out.putNodeId(offer.from());
+        out.putNodeId(offer.to());
         out.putInt(offer.port());
         out.putBytes(offer.token());
         if (offer.answer().length() > 0) {
@@ -44,17 +43,17 @@ public final class PeerLinksSerializer extends ActorMessageSerializer<PeerLinks.
         }
       }
       case PeerLinks.Report report -> {
-        StatusCodec.writeNodeId(report.from(), out);
+        out.putNodeId(report.from());
         writeNodes(report.linked(), out);
         writeNodes(report.cutOff(), out);
       }
-      case PeerLinks.Unlinked(NodeId from) -> StatusCodec.writeNodeId(from, out);
+      case PeerLinks.Unlinked(NodeId from) -> out.putNodeId(from);
     }
   }
 
   private static void writeNodes(List<NodeId> nodes, ByteWriter out) {
     out.putInt(nodes.size());
-    nodes.forEach(node -> StatusCodec.writeNodeId(node, out));
+    nodes.forEach(out::putNodeId);
   }
 
   @Override
@@ -62,13 +61,13 @@ public final class PeerLinksSerializer extends ActorMessageSerializer<PeerLinks.
     return switch (name) {
       case OFFER, OFFER_WITH_ANSWER ->
           new PeerLinks.Offer(
-              StatusCodec.readNodeId(in),
-              StatusCodec.readNodeId(in),
+              in.takeNodeId(),
+              in.takeNodeId(),
               in.takeInt(),
               in.takeBytes(),
               name.equals(OFFER) ? Bytes.EMPTY : in.takeBytes());
-      case REPORT -> new PeerLinks.Report(StatusCodec.readNodeId(in), readNodes(in), readNodes(in));
-      case UNLINKED -> new PeerLinks.Unlinked(StatusCodec.readNodeId(in));
+      case REPORT -> new PeerLinks.Report(in.takeNodeId(), readNodes(in), readNodes(in));
+      case UNLINKED -> new PeerLinks.Unlinked(in.takeNodeId());
       default -> throw unknown(name);
     };
   }
@@ -76,7 +75,7 @@ public final class PeerLinksSerializer extends ActorMessageSerializer<PeerLinks.
   private static List<NodeId> readNodes(ByteReader in) {
     List<NodeId> nodes = new ArrayList<>();
     for (int left = in.takeInt(); left > 0; left--) {
-      nodes.add(StatusCodec.readNodeId(in));
+      nodes.add(in.takeNodeId());
     }
     return nodes;
   }

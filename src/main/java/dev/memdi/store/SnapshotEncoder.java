@@ -158,10 +158,7 @@ public final class SnapshotEncoder {
         out.putByte(ROW_UNCONFIRMED);
         OperationCodec.writeCall(popped.step().call(), out);
       }
-      case Closed(long incarnation) -> {
-        out.putByte(ROW_CLOSED);
-        out.putLong(incarnation);
-      }
+      case Closed(long incarnation) -> out.tag(ROW_CLOSED).putLong(incarnation);
       case Session(long incarnation, long floor) -> {
         out.putByte(ROW_SESSION);
         out.putLong(incarnation);

@@ -3,6 +3,7 @@ package dev.memdi.api.codec;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.api.NodeId;
 import dev.memdi.api.Revision;
 import dev.memdi.api.SetRun;
 import java.lang.invoke.MethodHandles;
@@ -12,7 +13,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +65,14 @@ public final class ByteReader {
     this.array = array;
     this.at = offset;
     this.end = offset + length;
+  }
+
+  /** Reads a value that must take all of {@code bytes}. */
+  public static <T> T decode(Bytes bytes, Function<ByteReader, T> read) {
+    ByteReader in = new ByteReader(bytes);
+    T value = read.apply(in);
+    in.expectEnd();
+    return value;
   }
 
   public int remaining() {
@@ -187,6 +198,20 @@ public final class ByteReader {
     return list;
   }
 
+  /** Reads a {@linkplain #takeCount count}, and then that many entries into {@code map}. */
+  public <K, V, M extends Map<K, V>> M takeMap(
+      String what, M map, Supplier<K> key, Supplier<V> value) {
+    for (int left = takeCount(what); left > 0; left--) {
+      map.put(key.get(), value.get());
+    }
+    return map;
+  }
+
+  /** Reads a position in {@code all}, and returns the element there. */
+  public <T> T takeOneOf(List<T> all, String what) {
+    return all.get((int) takeUpTo(all.size() - 1, what));
+  }
+
   /** Reads whether there is a value, and then that value. */
   public <T> Optional<T> takeOptional(Supplier<T> value) {
     return takeBoolean() ? Optional.of(value.get()) : Optional.empty();
@@ -217,8 +242,20 @@ public final class ByteReader {
     return likely;
   }
 
-  Key takeKey() {
+  public Key takeKey() {
     return new Key(takeBytes());
+  }
+
+  public NodeId takeNodeId() {
+    String name = takeText();
+    if (name.isEmpty()) {
+      throw new MalformedBytesException("a node's name is empty");
+    }
+    return new NodeId(name, takeLong());
+  }
+
+  public int takeShard() {
+    return (int) takeUpTo(Integer.MAX_VALUE, "a shard");
   }
 
   Revision takeRevision() {

@@ -2,6 +2,7 @@ package dev.memdi.api.codec;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.api.NodeId;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +58,13 @@ public final class ByteWriter {
     ByteWriter out = new ByteWriter(capacity);
     out.divides = true;
     return out;
+  }
+
+  /** Returns what {@code write} puts into a new writer. */
+  public static Bytes encode(Consumer<ByteWriter> write) {
+    ByteWriter out = new ByteWriter();
+    write.accept(out);
+    return out.toBytes();
   }
 
   /** Whether {@link #array} lacks the beginning. */
@@ -129,7 +138,7 @@ public final class ByteWriter {
   }
 
   /** Writes the tag of a case, and returns this writer for its field. */
-  ByteWriter tag(int tag) {
+  public ByteWriter tag(int tag) {
     putByte(tag);
     return this;
   }
@@ -178,8 +187,13 @@ public final class ByteWriter {
     }
   }
 
-  void putKey(Key key) {
+  public void putKey(Key key) {
     putBytes(key.bytes());
+  }
+
+  public void putNodeId(NodeId node) {
+    putText(node.name());
+    putLong(node.incarnation());
   }
 
   /** Writes bytes without their length. */
@@ -213,6 +227,15 @@ public final class ByteWriter {
   public <T> void putList(Collection<T> elements, Consumer<T> put) {
     putVarint(elements.size());
     elements.forEach(put);
+  }
+
+  /** Writes the number of entries, and then the key and the value of each. */
+  public <K, V> void putMap(Map<K, V> map, Consumer<K> putKey, Consumer<V> putValue) {
+    putVarint(map.size());
+    for (Map.Entry<K, V> entry : map.entrySet()) {
+      putKey.accept(entry.getKey());
+      putValue.accept(entry.getValue());
+    }
   }
 
   /** Writes whether there is a value, and then that value. */

@@ -9,7 +9,6 @@ import dev.memdi.api.Status.Recall;
 import dev.memdi.api.Status.Role;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /** Encodes and decodes the {@link Status} of replicas and nodes. */
 public final class StatusCodec {
@@ -30,8 +29,8 @@ public final class StatusCodec {
     int role = FIRST_ROLE + ROLES.indexOf(replica.role());
     out.putByte(role | RECALLS.indexOf(replica.recall()) << RECALL);
     out.putVarint(replica.term());
-    putNodeId(replica.votedFor(), out);
-    putNodeId(replica.leader(), out);
+    out.putOptional(replica.votedFor(), out::putNodeId);
+    out.putOptional(replica.leader(), out::putNodeId);
     out.putVarint(replica.commitIndex());
     out.putVarint(replica.appliedIndex());
     out.putVarint(replica.lastIndex());
@@ -40,15 +39,15 @@ public final class StatusCodec {
   }
 
   public static Status.Replica readReplica(ByteReader in) {
-    int shard = takeShard(in);
+    int shard = in.takeShard();
     int tags = in.takeByte();
     return new Status.Replica(
         shard,
         ofTag(tags & ((1 << RECALL) - 1), ROLES, FIRST_ROLE, "role"),
         ofTag(tags >> RECALL, RECALLS, 0, "recall"),
         in.takeVarint(),
-        takeNodeId(in),
-        takeNodeId(in),
+        in.takeOptional(in::takeNodeId),
+        in.takeOptional(in::takeNodeId),
         in.takeVarint(),
         in.takeVarint(),
         in.takeVarint(),
@@ -57,7 +56,7 @@ public final class StatusCodec {
   }
 
   public static void writeLosses(Status.NodeLosses losses, ByteWriter out) {
-    writeNodeId(losses.node(), out);
+    out.putNodeId(losses.node());
     out.putVarint(losses.lost());
     out.putVarint(losses.dropped());
     out.putVarint(losses.losses().size());
@@ -74,7 +73,7 @@ public final class StatusCodec {
   }
 
   public static Status.NodeLosses readLosses(ByteReader in) {
-    NodeId node = readNodeId(in);
+    NodeId node = in.takeNodeId();
     long lost = in.takeUpTo(Long.MAX_VALUE, "a number of writes");
     long dropped = in.takeUpTo(Long.MAX_VALUE, "a number of writes");
     List<Status.Loss> losses =
@@ -82,7 +81,7 @@ public final class StatusCodec {
             "writes",
             () ->
                 new Status.Loss(
-                    takeShard(in),
+                    in.takeShard(),
                     in.takeKey(),
                     in.takeRevision(),
                     in.takeLong(),
@@ -94,7 +93,7 @@ public final class StatusCodec {
   }
 
   public static void writeUsage(NodeUsage usage, ByteWriter out) {
-    writeNodeId(usage.node(), out);
+    out.putNodeId(usage.node());
     out.putVarint(usage.memory().used());
     out.putVarint(usage.memory().limit());
     out.putVarint(usage.disk());
@@ -136,18 +135,18 @@ public final class StatusCodec {
   }
 
   public static NodeUsage readUsage(ByteReader in) {
-    NodeId node = readNodeId(in);
+    NodeId node = in.takeNodeId();
     Status.Memory memory = new Status.Memory(takeSize(in), takeSize(in));
     long disk = takeSize(in);
     List<NodeUsage.ShardSize> leads =
         in.takeList(
-            "shards", () -> new NodeUsage.ShardSize(takeShard(in), takeSize(in), takeSize(in)));
+            "shards", () -> new NodeUsage.ShardSize(in.takeShard(), takeSize(in), takeSize(in)));
     List<ReplicaCopy> copies = in.takeList("copies", () -> takeCopy(in));
     return new NodeUsage(node, memory, disk, leads, copies, takeLoad(in));
   }
 
   private static ReplicaCopy takeCopy(ByteReader in) {
-    return new ReplicaCopy(takeShard(in), in.takeText(), takeSize(in), takeSize(in), takeSize(in));
+    return new ReplicaCopy(in.takeShard(), in.takeText(), takeSize(in), takeSize(in), takeSize(in));
   }
 
   private static long takeSize(ByteReader in) {
@@ -155,7 +154,7 @@ public final class StatusCodec {
   }
 
   public static void writeNode(Status.Node node, ByteWriter out) {
-    writeNodeId(node.id(), out);
+    out.putNodeId(node.id());
     out.putText(node.version());
     out.putDuration(node.uptime());
     out.putBoolean(node.ready());
@@ -164,7 +163,7 @@ public final class StatusCodec {
   }
 
   public static Status.Node readNode(ByteReader in) {
-    NodeId id = readNodeId(in);
+    NodeId id = in.takeNodeId();
     String version = in.takeText();
     Duration uptime = in.takeDuration();
     boolean ready = in.takeBoolean();
@@ -173,42 +172,17 @@ public final class StatusCodec {
     return new Status.Node(id, version, uptime, ready, readiness, replicas);
   }
 
-  public static void writeNodeId(NodeId node, ByteWriter out) {
-    out.putText(node.name());
-    out.putLong(node.incarnation());
-  }
-
-  public static NodeId readNodeId(ByteReader in) {
-    String name = in.takeText();
-    if (name.isEmpty()) {
-      throw new MalformedBytesException("a node's name is empty");
-    }
-    return new NodeId(name, in.takeLong());
-  }
-
-  private static void putNodeId(Optional<NodeId> node, ByteWriter out) {
-    out.putOptional(node, id -> writeNodeId(id, out));
-  }
-
-  private static Optional<NodeId> takeNodeId(ByteReader in) {
-    return in.takeOptional(() -> readNodeId(in));
-  }
-
   private static void putPeers(List<Status.Peer> peers, ByteWriter out) {
     out.putVarint(peers.size());
     for (Status.Peer peer : peers) {
-      writeNodeId(peer.node(), out);
+      out.putNodeId(peer.node());
       out.putBoolean(peer.voter());
       out.putOptional(peer.lag(), out::putVarint);
     }
   }
 
   private static Status.Peer takePeer(ByteReader in) {
-    return new Status.Peer(readNodeId(in), in.takeBoolean(), in.takeOptional(in::takeVarint));
-  }
-
-  private static int takeShard(ByteReader in) {
-    return (int) in.takeUpTo(Integer.MAX_VALUE, "a shard");
+    return new Status.Peer(in.takeNodeId(), in.takeBoolean(), in.takeOptional(in::takeVarint));
   }
 
   /** The constant with that tag, if the first one has the tag {@code first}. */

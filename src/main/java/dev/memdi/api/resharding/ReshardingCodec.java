@@ -54,10 +54,8 @@ public final class ReshardingCodec {
         out.putByte(CANCEL);
         write(successor, out);
       }
-      case ReshardingMessage.CloseSessions(List<Long> sessions) -> {
-        out.putByte(CLOSE_SESSIONS);
-        out.putList(sessions, out::putLong);
-      }
+      case ReshardingMessage.CloseSessions(List<Long> sessions) ->
+          out.tag(CLOSE_SESSIONS).putList(sessions, out::putLong);
       case ReshardingMessage.CommitTime() -> out.putByte(COMMIT_TIME);
     }
     return new Operation.Coordination(out.toBytes());
@@ -68,7 +66,7 @@ public final class ReshardingCodec {
     int tag = in.takeByte();
     return switch (tag) {
       case BEGIN_LOADING -> new ReshardingMessage.BeginLoading();
-      case LOAD -> new ReshardingMessage.Load(takeShard(in), in.takeVarint(), in.takeBytes());
+      case LOAD -> new ReshardingMessage.Load(in.takeShard(), in.takeVarint(), in.takeBytes());
       case OPEN -> new ReshardingMessage.Open();
       case CANCEL -> new ReshardingMessage.Cancel(readGeneration(in));
       case CLOSE_SESSIONS ->
@@ -84,7 +82,7 @@ public final class ReshardingCodec {
   }
 
   public static ShardGeneration readGeneration(ByteReader in) {
-    int first = takeShard(in);
+    int first = in.takeShard();
     int shards = (int) in.takeUpTo(Keyspaces.MOST_SHARDS, "a number of shards");
     if (shards == 0) {
       throw new MalformedBytesException("a generation without shards");
@@ -97,25 +95,17 @@ public final class ReshardingCodec {
     lifecycle.successor().ifPresent(successor -> write(successor, out));
     out.putOptional(lifecycle.cancelled(), cancelled -> write(cancelled, out));
     out.putVarint(lifecycle.openedAt());
-    out.putVarint(lifecycle.loads().size());
-    lifecycle
-        .loads()
-        .forEach((source, number) -> {
-          out.putVarint(source);
-          out.putVarint(number);
-        });
+    out.putMap(lifecycle.loads(), source -> out.putVarint(source), out::putVarint);
   }
 
   public static ShardLifecycle readLifecycle(ByteReader in) {
-    ShardLifecycle.Phase phase = PHASES.get((int) in.takeUpTo(PHASES.size() - 1, "a phase"));
+    ShardLifecycle.Phase phase = in.takeOneOf(PHASES, "a phase");
     Optional<ShardGeneration> successor =
         phase == ShardLifecycle.Phase.RETIRED ? Optional.of(readGeneration(in)) : Optional.empty();
     Optional<ShardGeneration> cancelled = in.takeOptional(() -> readGeneration(in));
     long openedAt = in.takeVarint();
-    SortedMap<Integer, Long> loads = new TreeMap<>();
-    for (int left = in.takeCount("sources"); left > 0; left--) {
-      loads.put(takeShard(in), in.takeVarint());
-    }
+    SortedMap<Integer, Long> loads =
+        in.takeMap("sources", new TreeMap<>(), in::takeShard, in::takeVarint);
     return new ShardLifecycle(phase, successor, cancelled, openedAt, loads);
   }
 
@@ -124,14 +114,7 @@ public final class ReshardingCodec {
     write(status.lifecycle(), out);
     out.putVarint(status.appliedIndex());
     out.putSigned(status.shardTime());
-    out.putVarint(status.marks().open().size());
-    status
-        .marks()
-        .open()
-        .forEach((session, mark) -> {
-          out.putLong(session);
-          out.putSigned(mark);
-        });
+    out.putMap(status.marks().open(), out::putLong, out::putSigned);
     out.putList(status.marks().closed(), out::putLong);
     out.putVarint(status.unconfirmedPops());
     return out.toBytes();
@@ -148,14 +131,8 @@ public final class ReshardingCodec {
   }
 
   private static SessionMarks takeMarks(ByteReader in) {
-    SortedMap<Long, Long> open = new TreeMap<>();
-    for (int left = in.takeCount("sessions"); left > 0; left--) {
-      open.put(in.takeLong(), in.takeSigned());
-    }
+    SortedMap<Long, Long> open =
+        in.takeMap("sessions", new TreeMap<>(), in::takeLong, in::takeSigned);
     return new SessionMarks(open, new TreeSet<>(in.takeList("sessions", in::takeLong)));
-  }
-
-  private static int takeShard(ByteReader in) {
-    return (int) in.takeUpTo(Integer.MAX_VALUE, "a shard");
   }
 }

@@ -2,7 +2,6 @@ package dev.memdi.catalog.rebuild;
 
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
-import dev.memdi.api.codec.StatusCodec;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.cluster.transport.ActorMessageSerializer;
 import dev.memdi.cluster.transport.RefCodec;
@@ -49,23 +48,23 @@ public final class GenerationsSerializer extends ActorMessageSerializer<Generati
         refs.write(ask.replyTo(), out);
       }
       case GenerationMessage.Prepare prepare -> {
-        StatusCodec.writeNodeId(prepare.to(), out);
+        out.putNodeId(prepare.to());
         out.putVarint(prepare.generation());
         refs.write(prepare.replyTo(), out);
       }
       case GenerationMessage.Bootstrap bootstrap -> {
-        StatusCodec.writeNodeId(bootstrap.to(), out);
+        out.putNodeId(bootstrap.to());
         out.putVarint(bootstrap.generation());
         out.putVarint(bootstrap.initialVoters().size());
         for (CreatedKeyspace.InitialVoter voter : bootstrap.initialVoters()) {
-          StatusCodec.writeNodeId(voter.id(), out);
+          out.putNodeId(voter.id());
           out.putText(voter.address());
         }
         refs.write(bootstrap.replyTo(), out);
       }
       case GenerationMessage.ReadCache read -> refs.write(read.replyTo(), out);
       case GenerationMessage.State state -> {
-        StatusCodec.writeNodeId(state.node(), out);
+        out.putNodeId(state.node());
         out.putVarint(state.accepted());
         out.putVarint(state.promised());
         out.putVarint(state.cachedGeneration());
@@ -79,15 +78,14 @@ public final class GenerationsSerializer extends ActorMessageSerializer<Generati
   protected GenerationMessage read(String name, ByteReader in) throws NotSerializableException {
     return switch (name) {
       case ASK -> new GenerationMessage.Ask(generation(in), refs.read(in));
-      case PREPARE ->
-          new GenerationMessage.Prepare(StatusCodec.readNodeId(in), generation(in), refs.read(in));
+      case PREPARE -> new GenerationMessage.Prepare(in.takeNodeId(), generation(in), refs.read(in));
       case BOOTSTRAP ->
           new GenerationMessage.Bootstrap(
-              StatusCodec.readNodeId(in), generation(in), initialVoters(in), refs.read(in));
+              in.takeNodeId(), generation(in), initialVoters(in), refs.read(in));
       case READ_CACHE -> new GenerationMessage.ReadCache(refs.read(in));
       case STATE ->
           new GenerationMessage.State(
-              StatusCodec.readNodeId(in),
+              in.takeNodeId(),
               generation(in),
               generation(in),
               generation(in),
@@ -103,7 +101,6 @@ public final class GenerationsSerializer extends ActorMessageSerializer<Generati
 
   private static List<CreatedKeyspace.InitialVoter> initialVoters(ByteReader in) {
     return in.takeList(
-        "initial voters",
-        () -> new CreatedKeyspace.InitialVoter(StatusCodec.readNodeId(in), in.takeText()));
+        "initial voters", () -> new CreatedKeyspace.InitialVoter(in.takeNodeId(), in.takeText()));
   }
 }

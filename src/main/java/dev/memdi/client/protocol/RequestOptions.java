@@ -57,7 +57,7 @@ public record RequestOptions(Ack ack, Consistency consistency, Duration timeout,
     }
     return new RequestOptions(
         ACKS.get(ack % WAITS),
-        CONSISTENCIES.get((int) in.takeUpTo(CONSISTENCIES.size() - 1, "a consistency")),
+        in.takeOneOf(CONSISTENCIES, "a consistency"),
         Duration.ofMillis(in.takeUpTo(Integer.MAX_VALUE, "a timeout")),
         ack >= WAITS);
   }

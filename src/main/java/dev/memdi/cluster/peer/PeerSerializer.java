@@ -26,8 +26,7 @@ public final class PeerSerializer extends ActorMessageSerializer<NoteMessage> {
 
   @Override
   protected void write(NoteMessage message, ByteWriter out) {
-    out.putText(message.from().name());
-    out.putLong(message.from().incarnation());
+    out.putNodeId(message.from());
     out.putLong(message.to());
     switch (message) {
       case NoteMessage.Notes batch -> {

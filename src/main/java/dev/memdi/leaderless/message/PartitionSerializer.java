@@ -3,7 +3,6 @@ package dev.memdi.leaderless.message;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
-import dev.memdi.api.Key;
 import dev.memdi.api.Request;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
@@ -112,7 +111,7 @@ public final class PartitionSerializer extends ActorMessageSerializer<PartitionM
       }
       case PartitionMessage.ReadRequest read -> {
         out.putVarint(read.number());
-        out.putList(read.keys(), key -> out.putBytes(key.bytes()));
+        out.putList(read.keys(), out::putKey);
       }
       case PartitionMessage.ReadResponse response -> {
         write(response.status(), out);
@@ -172,15 +171,15 @@ public final class PartitionSerializer extends ActorMessageSerializer<PartitionM
       case SYNC_ACK -> new PartitionMessage.SyncAck(from, readStatus(in), in.takeBoolean());
       case FORWARDED -> {
         long number = in.takeVarint();
-        Ack ack = ACKS.get((int) in.takeUpTo(ACKS.size() - 1, "an ack"));
-        Consistency consistency =
-            CONSISTENCIES.get((int) in.takeUpTo(CONSISTENCIES.size() - 1, "a consistency"));
+        Ack ack = in.takeOneOf(ACKS, "an ack");
+        Consistency consistency = in.takeOneOf(CONSISTENCIES, "a consistency");
         var timeout = in.takeDuration();
         yield new PartitionMessage.Forwarded(
             from, number, new Request(OperationCodec.read(in), ack, consistency, timeout));
       }
       case ANSWERED -> new PartitionMessage.Answered(from, in.takeVarint(), OutcomeCodec.read(in));
-      case READ_REQUEST -> new PartitionMessage.ReadRequest(from, in.takeVarint(), readKeys(in));
+      case READ_REQUEST ->
+          new PartitionMessage.ReadRequest(from, in.takeVarint(), in.takeList("keys", in::takeKey));
       case READ_RESPONSE ->
           new PartitionMessage.ReadResponse(
               from, readStatus(in), in.takeVarint(), StatesCodec.readPut(in));
@@ -238,10 +237,6 @@ public final class PartitionSerializer extends ActorMessageSerializer<PartitionM
     } catch (NotSerializableException e) {
       return Optional.empty();
     }
-  }
-
-  private static List<Key> readKeys(ByteReader in) {
-    return in.takeList("keys", () -> new Key(in.takeBytes()));
   }
 
   private static void write(ReplicaStatus status, ByteWriter out) {

@@ -46,7 +46,7 @@ public final class DigestSerializer extends ActorMessageSerializer<DigestMessage
     out.putVarint(digest.partition());
     out.putVarint(digest.epoch());
     out.putVarint(digest.replicaCount());
-    out.putList(digest.keys(), key -> out.putBytes(key.bytes()));
+    out.putList(digest.keys(), out::putKey);
     out.putLong(digest.digest());
   }
 
@@ -68,7 +68,7 @@ public final class DigestSerializer extends ActorMessageSerializer<DigestMessage
     int partition = (int) in.takeUpTo(Integer.MAX_VALUE, "partition");
     long epoch = in.takeVarint();
     int replicaCount = (int) in.takeUpTo(Integer.MAX_VALUE, "copies");
-    List<Key> keys = in.takeList("keys", () -> new Key(in.takeBytes()));
+    List<Key> keys = in.takeList("keys", in::takeKey);
     return new DigestMessage.Digest(partition, epoch, replicaCount, keys, in.takeLong());
   }
 }

@@ -11,7 +11,6 @@ import dev.memdi.leaderless.core.version.KeyVersions;
 import dev.memdi.leaderless.core.version.Version;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Encodes the states of keys. */
 public final class StatesCodec {
@@ -33,24 +32,16 @@ public final class StatesCodec {
       out.putBytes(range.last().bytes());
       DotSetCodec.write(range.seen(), out);
     }
-    write(page.after(), out);
-    write(page.last(), out);
+    out.putOptional(page.after(), out::putKey);
+    out.putOptional(page.last(), out::putKey);
     writeItems(page.items(), out);
   }
 
   public static Page readPage(ByteReader in) {
     var vector = DotSetCodec.read(in);
-    List<Range> open =
-        in.takeList("ranges", () -> new Range(new Key(in.takeBytes()), DotSetCodec.read(in)));
-    return new Page(vector, open, readKey(in), readKey(in), readItems(in));
-  }
-
-  private static void write(Optional<Key> key, ByteWriter out) {
-    out.putOptional(key, present -> out.putBytes(present.bytes()));
-  }
-
-  private static Optional<Key> readKey(ByteReader in) {
-    return in.takeBoolean() ? Optional.of(new Key(in.takeBytes())) : Optional.empty();
+    List<Range> open = in.takeList("ranges", () -> new Range(in.takeKey(), DotSetCodec.read(in)));
+    return new Page(
+        vector, open, in.takeOptional(in::takeKey), in.takeOptional(in::takeKey), readItems(in));
   }
 
   private static void writeItems(List<Put.Item> items, ByteWriter out) {
@@ -79,7 +70,7 @@ public final class StatesCodec {
     int count = in.takeCount("keys");
     List<Put.Item> items = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      Key key = new Key(in.takeBytes());
+      Key key = in.takeKey();
       List<Version> versions = all.read(in);
       KeyVersions state = new KeyVersions(versions, DotSetCodec.read(in));
       DotSet brings = in.takeBoolean() ? written(versions) : DotSetCodec.read(in);

@@ -26,33 +26,32 @@ final class BootstrapCodec {
   private BootstrapCodec() {}
 
   static void writeBootstrap(ShardReplica.BootstrapMessage about, ByteWriter out) {
-    PeerCodec.writeNode(about.to(), out);
+    out.putNodeId(about.to());
     write(about.message(), out);
   }
 
   static ShardReplica.BootstrapMessage readBootstrap(ByteReader in) {
-    return new ShardReplica.BootstrapMessage(PeerCodec.readNode(in), read(in));
+    return new ShardReplica.BootstrapMessage(in.takeNodeId(), read(in));
   }
 
   static void writeInvite(ShardReplica.Invite invite, ByteWriter out) {
     writeInitialVoters(invite.initialVoters(), out);
     PeerCodec.write(invite.leader(), out);
-    PeerCodec.writeNode(invite.to(), out);
+    out.putNodeId(invite.to());
   }
 
   static ShardReplica.Invite readInvite(ByteReader in) {
-    return new ShardReplica.Invite(
-        readInitialVoters(in), PeerCodec.read(in), PeerCodec.readNode(in));
+    return new ShardReplica.Invite(readInitialVoters(in), PeerCodec.read(in), in.takeNodeId());
   }
 
   static void writeDismiss(ShardReplica.Dismiss dismiss, ByteWriter out) {
-    PeerCodec.writeNode(dismiss.to(), out);
+    out.putNodeId(dismiss.to());
     out.putLong(dismiss.lineage());
     out.putVarint(dismiss.term());
   }
 
   static ShardReplica.Dismiss readDismiss(ByteReader in) {
-    return new ShardReplica.Dismiss(PeerCodec.readNode(in), in.takeLong(), EntryCodec.takeTerm(in));
+    return new ShardReplica.Dismiss(in.takeNodeId(), in.takeLong(), EntryCodec.takeTerm(in));
   }
 
   static void write(ShardBootstrap.Message message, ByteWriter out) {
@@ -66,7 +65,7 @@ final class BootstrapCodec {
       case ShardBootstrap.Message.Promise promise -> {
         out.putByte(PROMISE);
         writeBallot(promise.ballot(), out);
-        PeerCodec.writeNode(promise.from(), out);
+        out.putNodeId(promise.from());
         out.putList(promise.earlier(), initialVoters -> writeInitialVoters(initialVoters, out));
       }
       case ShardBootstrap.Message.Outbid(Ballot ballot, Ballot promised) -> {
@@ -99,7 +98,7 @@ final class BootstrapCodec {
               readBallot(in), readInitialVoters(in), PeerCodec.read(in));
       case PROMISE -> {
         Ballot ballot = readBallot(in);
-        NodeId from = PeerCodec.readNode(in);
+        NodeId from = in.takeNodeId();
         List<InitialVoters> earlier =
             in.takeList("sets of initial voters", () -> readInitialVoters(in));
         yield new ShardBootstrap.Message.Promise(ballot, from, earlier);
@@ -122,10 +121,10 @@ final class BootstrapCodec {
 
   private static void writeBallot(Ballot ballot, ByteWriter out) {
     out.putVarint(ballot.round());
-    PeerCodec.writeNode(ballot.proposer(), out);
+    out.putNodeId(ballot.proposer());
   }
 
   private static Ballot readBallot(ByteReader in) {
-    return new Ballot(in.takeUpTo(Long.MAX_VALUE, "a ballot's round"), PeerCodec.readNode(in));
+    return new Ballot(in.takeUpTo(Long.MAX_VALUE, "a ballot's round"), in.takeNodeId());
   }
 }

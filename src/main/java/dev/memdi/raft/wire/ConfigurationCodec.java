@@ -19,13 +19,13 @@ final class ConfigurationCodec {
       PeerCodec.write(member.peer(), out);
       out.putBoolean(member.voter());
     }
-    out.putList(configuration.barred(), node -> PeerCodec.writeNode(node, out));
+    out.putList(configuration.barred(), out::putNodeId);
   }
 
   static Configuration read(ByteReader in) {
     List<Member> members =
         in.takeList("members", () -> new Member(PeerCodec.read(in), in.takeBoolean()));
-    List<NodeId> barred = in.takeList("barred nodes", () -> PeerCodec.readNode(in));
+    List<NodeId> barred = in.takeList("barred nodes", in::takeNodeId);
     return new Configuration(members, new TreeSet<>(barred));
   }
 

@@ -15,7 +15,7 @@ final class ElectionCodec {
 
   static void writeAsk(Ask ask, ByteWriter out) {
     PeerCodec.write(ask.from(), out);
-    PeerCodec.writeNode(ask.to(), out);
+    out.putNodeId(ask.to());
     out.putLong(ask.lineage());
     writeVoteRequest(ask.voteRequest(), out);
     out.putBoolean(ask.preVote());
@@ -23,14 +23,14 @@ final class ElectionCodec {
 
   static Ask readAsk(ByteReader in) {
     Peer from = PeerCodec.read(in);
-    NodeId to = PeerCodec.readNode(in);
+    NodeId to = in.takeNodeId();
     long lineage = in.takeLong();
     return new Ask(from, to, lineage, readVoteRequest(in), in.takeBoolean());
   }
 
   static void writeAnswer(Answer answer, ByteWriter out) {
     PeerCodec.write(answer.from(), out);
-    PeerCodec.writeNode(answer.to(), out);
+    out.putNodeId(answer.to());
     out.putLong(answer.lineage());
     out.putVarint(answer.inTerm());
     out.putBoolean(answer.preVote());
@@ -45,7 +45,7 @@ final class ElectionCodec {
    */
   static Answer readAnswer(ByteReader in, boolean logComplete) {
     Peer from = PeerCodec.read(in);
-    NodeId to = PeerCodec.readNode(in);
+    NodeId to = in.takeNodeId();
     long lineage = in.takeLong();
     long inTerm = EntryCodec.takeTerm(in);
     boolean preVote = in.takeBoolean();
@@ -57,7 +57,7 @@ final class ElectionCodec {
   }
 
   private static void writeVoteRequest(VoteRequest voteRequest, ByteWriter out) {
-    PeerCodec.writeNode(voteRequest.candidate(), out);
+    out.putNodeId(voteRequest.candidate());
     out.putVarint(voteRequest.term());
     out.putVarint(voteRequest.lastTerm());
     out.putVarint(voteRequest.lastIndex());
@@ -66,7 +66,7 @@ final class ElectionCodec {
 
   private static VoteRequest readVoteRequest(ByteReader in) {
     return new VoteRequest(
-        PeerCodec.readNode(in),
+        in.takeNodeId(),
         EntryCodec.takeTerm(in),
         EntryCodec.takeTerm(in),
         EntryCodec.takeIndex(in),

@@ -28,10 +28,7 @@ final class EntryCodec {
     head.putSigned(entry.stamp());
     switch (entry.payload()) {
       case Payload.NoOp _ -> head.putByte(NO_OP);
-      case Payload.Skip(long count) -> {
-        head.putByte(SKIP);
-        head.putVarint(count);
-      }
+      case Payload.Skip(long count) -> head.tag(SKIP).putVarint(count);
       case Payload.Commands commands -> {
         head.putByte(COMMANDS);
         head.putVarint(commands.bursts().size());

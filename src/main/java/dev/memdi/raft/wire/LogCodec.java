@@ -44,10 +44,7 @@ final class LogCodec {
         head.putByte(ENTRIES_APPENDED);
         EntryCodec.writeAll(entries, out);
       }
-      case DurableChange.TailRemoved(long from) -> {
-        head.putByte(TAIL_REMOVED);
-        head.putVarint(from);
-      }
+      case DurableChange.TailRemoved(long from) -> head.tag(TAIL_REMOVED).putVarint(from);
       case DurableChange.SnapshotInstalled(Log.Base base) -> {
         head.putByte(SNAPSHOT_INSTALLED);
         ConfigurationCodec.writeBase(base, head);
@@ -106,23 +103,23 @@ final class LogCodec {
   }
 
   private static void writeCreated(DurableChange.Created created, ByteWriter out) {
-    PeerCodec.writeNode(created.self(), out);
+    out.putNodeId(created.self());
     BootstrapCodec.writeInitialVoters(created.initialVoters(), out);
     out.putBoolean(created.initialVoter());
   }
 
   private static DurableChange.Created readCreated(ByteReader in) {
-    NodeId self = PeerCodec.readNode(in);
+    NodeId self = in.takeNodeId();
     ShardBootstrap.InitialVoters initialVoters = BootstrapCodec.readInitialVoters(in);
     return new DurableChange.Created(self, initialVoters, in.takeBoolean());
   }
 
   private static void writeTerm(long term, Optional<NodeId> vote, ByteWriter out) {
     out.putVarint(term);
-    out.putOptional(vote, node -> PeerCodec.writeNode(node, out));
+    out.putOptional(vote, out::putNodeId);
   }
 
   private static Optional<NodeId> readVote(ByteReader in) {
-    return in.takeOptional(() -> PeerCodec.readNode(in));
+    return in.takeOptional(in::takeNodeId);
   }
 }

@@ -35,14 +35,14 @@ final class MessageCodec {
 
   static void writeFromPeer(Replicator.FromPeer message, FrameWriter out) {
     PeerCodec.write(message.from(), out.head());
-    PeerCodec.writeNode(message.to(), out.head());
+    out.head().putNodeId(message.to());
     out.head().putLong(message.lineage());
     write(message.message(), out);
   }
 
   static Replicator.FromPeer readFromPeer(FrameReader in) {
     Peer from = PeerCodec.read(in.head());
-    NodeId to = PeerCodec.readNode(in.head());
+    NodeId to = in.head().takeNodeId();
     long lineage = in.head().takeLong();
     return new Replicator.FromPeer(from, to, lineage, read(in));
   }
@@ -79,7 +79,7 @@ final class MessageCodec {
         head.putVarint(STATES.indexOf(state));
         head.putLong(ticket);
       }
-      case Message.CampaignNow(long _, NodeId target) -> PeerCodec.writeNode(target, head);
+      case Message.CampaignNow(long _, NodeId target) -> head.putNodeId(target);
     }
   }
 
@@ -121,11 +121,10 @@ final class MessageCodec {
       case ASK_CATCH_UP_INDEX -> new Message.AskCatchUpIndex(term, head.takeLong());
       case CATCH_UP_INDEX ->
           new Message.CatchUpIndex(term, head.takeLong(), EntryCodec.takeIndex(head));
-      case SAVE_CLAIM -> {
-        State state = STATES.get((int) head.takeUpTo(STATES.size() - 1, "the state of a claim"));
-        yield new Message.SaveClaim(term, state, head.takeLong());
-      }
-      case CAMPAIGN_NOW -> new Message.CampaignNow(term, PeerCodec.readNode(head));
+      case SAVE_CLAIM ->
+          new Message.SaveClaim(
+              term, head.takeOneOf(STATES, "the state of a claim"), head.takeLong());
+      case CAMPAIGN_NOW -> new Message.CampaignNow(term, head.takeNodeId());
       default -> throw new MalformedBytesException("no message has the tag " + tag);
     };
   }

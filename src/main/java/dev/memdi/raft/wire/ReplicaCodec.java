@@ -1,6 +1,5 @@
 package dev.memdi.raft.wire;
 
-import dev.memdi.api.NodeId;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
@@ -20,22 +19,19 @@ final class ReplicaCodec {
   private ReplicaCodec() {}
 
   static void writeTransfer(TransferLeadership transferLeadership, ByteWriter out) {
-    out.putOptional(transferLeadership.target(), node -> PeerCodec.writeNode(node, out));
+    out.putOptional(transferLeadership.target(), out::putNodeId);
   }
 
   static TransferLeadership readTransfer(ByteReader in) {
-    Optional<NodeId> target = in.takeOptional(() -> PeerCodec.readNode(in));
-    return new TransferLeadership(target);
+    return new TransferLeadership(in.takeOptional(in::takeNodeId));
   }
 
   static void writeRejected(RejectedBurst rejected, ByteWriter out) {
     out.putVarint(rejected.shard());
     out.putVarint(rejected.burst());
     switch (rejected.reason()) {
-      case Reason.NotLeader(Optional<Peer> leader) -> {
-        out.putByte(NOT_LEADER);
-        out.putOptional(leader, peer -> PeerCodec.write(peer, out));
-      }
+      case Reason.NotLeader(Optional<Peer> leader) ->
+          out.tag(NOT_LEADER).putOptional(leader, peer -> PeerCodec.write(peer, out));
       case Reason.Busy() -> out.putByte(BUSY);
       case Reason.OverRate() -> out.putByte(OVER_RATE);
       case Reason.LogFull() -> out.putByte(LOG_FULL);
@@ -43,7 +39,7 @@ final class ReplicaCodec {
   }
 
   static RejectedBurst readRejected(ByteReader in) {
-    int shard = (int) in.takeUpTo(Integer.MAX_VALUE, "a shard");
+    int shard = in.takeShard();
     return new RejectedBurst(shard, in.takeVarint(), readReason(in));
   }
 

@@ -76,20 +76,14 @@ record RequestCodec(RefCodec refs) {
   }
 
   void writeAwaitKeys(AwaitKeys await, ByteWriter out) {
-    out.putVarint(await.keys().size());
-    await
-        .keys()
-        .forEach((key, from) -> {
-          out.putBytes(key.bytes());
-          out.putVarint(from);
-        });
+    out.putMap(await.keys(), out::putKey, out::putVarint);
     refs.write(await.replyTo(), out);
   }
 
   AwaitKeys readAwaitKeys(ByteReader in) {
     Map<Key, Long> keys = new LinkedHashMap<>();
     for (int left = in.takeCount("keys"); left > 0; left--) {
-      keys.put(new Key(in.takeBytes()), in.takeUpTo(Long.MAX_VALUE, "a revision"));
+      keys.put(in.takeKey(), in.takeUpTo(Long.MAX_VALUE, "a revision"));
     }
     return new AwaitKeys(keys, refs.read(in));
   }

@@ -175,9 +175,9 @@ public final class WireSerializer extends SerializerWithStringManifest
       case ShardReplica.Dismiss m -> BootstrapCodec.writeDismiss(m, head);
       case ShardReplica.AskIfNeeded m -> {
         PeerCodec.write(m.from(), head);
-        PeerCodec.writeNode(m.to(), head);
+        head.putNodeId(m.to());
       }
-      case ShardReplica.NotNeeded m -> PeerCodec.writeNode(m.to(), head);
+      case ShardReplica.NotNeeded m -> head.putNodeId(m.to());
       case ShardReplica.ReadChanges m -> requests.writeReadChanges(m, head);
       case ShardReplica.AwaitKeys m -> requests.writeAwaitKeys(m, head);
       case ElectionCoordinator.Ask m -> ElectionCodec.writeAsk(m, head);
@@ -211,9 +211,8 @@ public final class WireSerializer extends SerializerWithStringManifest
       case BOOTSTRAP -> BootstrapCodec.readBootstrap(head);
       case INVITE -> BootstrapCodec.readInvite(head);
       case DISMISS -> BootstrapCodec.readDismiss(head);
-      case ASK_IF_NEEDED ->
-          new ShardReplica.AskIfNeeded(PeerCodec.read(head), PeerCodec.readNode(head));
-      case NOT_NEEDED -> new ShardReplica.NotNeeded(PeerCodec.readNode(head));
+      case ASK_IF_NEEDED -> new ShardReplica.AskIfNeeded(PeerCodec.read(head), head.takeNodeId());
+      case NOT_NEEDED -> new ShardReplica.NotNeeded(head.takeNodeId());
       case ASK -> ElectionCodec.readAsk(head);
       case ANSWER -> ElectionCodec.readAnswer(head, true);
       case SUSPECT_LOG_ANSWER -> ElectionCodec.readAnswer(head, false);

@@ -54,11 +54,7 @@ public record SegmentHead(
   Bytes toBytes() {
     ByteWriter out = new ByteWriter();
     out.putText(keyspace);
-    out.putVarint(settings.size());
-    settings.forEach((name, value) -> {
-      out.putText(name);
-      out.putText(value);
-    });
+    out.putMap(settings, out::putText, out::putText);
     out.putVarint(number);
     out.putVarint(chain);
     from.write(out);
@@ -73,15 +69,10 @@ public record SegmentHead(
 
   static SegmentHead of(Bytes bytes) {
     ByteReader in = new ByteReader(bytes);
-    String keyspace = in.takeText();
-    SortedMap<String, String> settings = new TreeMap<>();
-    for (int left = in.takeCount("settings"); left > 0; left--) {
-      settings.put(in.takeText(), in.takeText());
-    }
     var head =
         new SegmentHead(
-            keyspace,
-            settings,
+            in.takeText(),
+            in.takeMap("settings", new TreeMap<>(), in::takeText, in::takeText),
             in.takeVarint(),
             in.takeVarint(),
             LogCursor.read(in),

@@ -16,7 +16,6 @@ import dev.memdi.search.IndexDefinition;
 import dev.memdi.search.StoredIndex;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -105,7 +104,7 @@ final class PartCodec {
               out.putText(keyspace.name());
               out.putVarint(keyspace.shards());
               if (header.hasSettings()) {
-                putSettings(keyspace.settings(), out);
+                out.putMap(keyspace.settings(), out::putText, out::putText);
               }
             }
             out.putSigned(header.madeAtMillis());
@@ -164,14 +163,6 @@ final class PartCodec {
     return part;
   }
 
-  private static void putSettings(Map<String, String> settings, ByteWriter out) {
-    out.putVarint(settings.size());
-    settings.forEach((name, value) -> {
-      out.putText(name);
-      out.putText(value);
-    });
-  }
-
   private static List<Part.Keyspace> keyspaces(ByteReader in, boolean withSettings) {
     return in.takeList("keyspaces", () -> keyspace(in, withSettings));
   }
@@ -182,11 +173,7 @@ final class PartCodec {
   }
 
   private static SortedMap<String, String> settings(ByteReader in) {
-    SortedMap<String, String> settings = new TreeMap<>();
-    for (int left = in.takeCount("settings"); left > 0; left--) {
-      settings.put(in.takeText(), in.takeText());
-    }
-    return settings;
+    return in.takeMap("settings", new TreeMap<>(), in::takeText, in::takeText);
   }
 
   private static int number(ByteReader in) {
@@ -217,10 +204,7 @@ final class PartCodec {
         Zstandard.require("the backup");
         int length = (int) in.takeUpTo(Integer.MAX_VALUE - 8, "a page's length");
         byte[] page = decompress(in.takeRest().array(), length);
-        ByteReader inner = new ByteReader(page, 0, page.length);
-        List<Result.Entry> entries = CopyStream.readPage(inner);
-        inner.expectEnd();
-        yield entries;
+        yield ByteReader.decode(Bytes.wrap(page), CopyStream::readPage);
       }
       default -> throw new MalformedBytesException("unknown page form " + form);
     };

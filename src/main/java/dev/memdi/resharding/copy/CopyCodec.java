@@ -1,15 +1,14 @@
 package dev.memdi.resharding.copy;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
-import dev.memdi.api.codec.StatusCodec;
 import dev.memdi.api.resharding.ReshardingCodec;
 import dev.memdi.api.resharding.RetirementHook.LockPoint;
 import dev.memdi.api.resharding.ShardGeneration;
 import dev.memdi.cluster.peer.PeerNote;
-import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -27,11 +26,10 @@ final class CopyCodec {
   private CopyCodec() {}
 
   static PeerNote encode(ShardGeneration to, CopyMessage message) {
-    ByteWriter name = new ByteWriter();
-    ReshardingCodec.write(to, name);
+    Bytes name = ByteWriter.encode(out -> ReshardingCodec.write(to, out));
     ByteWriter body = new ByteWriter();
     int kind = write(message, body);
-    return new PeerNote(PeerNote.Topic.RESHARDING_COPY, kind, 0, name.toBytes(), body.toBytes());
+    return new PeerNote(PeerNote.Topic.RESHARDING_COPY, kind, 0, name, body.toBytes());
   }
 
   private static int write(CopyMessage message, ByteWriter out) {
@@ -42,16 +40,7 @@ final class CopyCodec {
       }
       case CopyMessage.Report report -> {
         out.putList(report.led(), out::putInt);
-        out.putVarint(report.copiers().size());
-        report
-            .copiers()
-            .forEach((source, progress) -> {
-              out.putInt(source);
-              out.putVarint(progress.copiedBytes());
-              out.putVarint(progress.totalBytes());
-              out.putBoolean(progress.ready());
-              out.putOptional(progress.failure(), out::putText);
-            });
+        out.putMap(report.copiers(), out::putInt, progress -> putProgress(progress, out));
         yield REPORT;
       }
       case CopyMessage.Start start -> {
@@ -63,7 +52,7 @@ final class CopyCodec {
       case CopyMessage.Switch request -> {
         out.putVarint(request.call());
         ReshardingCodec.write(request.from(), out);
-        out.putList(request.copiers(), node -> StatusCodec.writeNodeId(node, out));
+        out.putList(request.copiers(), out::putNodeId);
         out.putDuration(request.maxPause());
         yield SWITCH;
       }
@@ -95,7 +84,10 @@ final class CopyCodec {
     ByteReader in = new ByteReader(note.body());
     return switch (note.kind()) {
       case POLL -> new CopyMessage.Poll(ReshardingCodec.readGeneration(in));
-      case REPORT -> new CopyMessage.Report(in.takeList("shards", in::takeInt), takeCopiers(in));
+      case REPORT ->
+          new CopyMessage.Report(
+              in.takeList("shards", in::takeInt),
+              in.takeMap("copiers", new TreeMap<>(), in::takeInt, () -> takeProgress(in)));
       case START -> new CopyMessage.Start(ReshardingCodec.readGeneration(in), in.takeInt());
       case STOP -> new CopyMessage.Stop();
       case SWITCH ->
@@ -119,14 +111,15 @@ final class CopyCodec {
     };
   }
 
-  private static SortedMap<Integer, CopyAttempt.Progress> takeCopiers(ByteReader in) {
-    SortedMap<Integer, CopyAttempt.Progress> copiers = new TreeMap<>();
-    for (int left = in.takeCount("copiers"); left > 0; left--) {
-      copiers.put(
-          in.takeInt(),
-          new CopyAttempt.Progress(
-              in.takeVarint(), in.takeVarint(), in.takeBoolean(), in.takeOptional(in::takeText)));
-    }
-    return copiers;
+  private static void putProgress(CopyAttempt.Progress progress, ByteWriter out) {
+    out.putVarint(progress.copiedBytes());
+    out.putVarint(progress.totalBytes());
+    out.putBoolean(progress.ready());
+    out.putOptional(progress.failure(), out::putText);
+  }
+
+  private static CopyAttempt.Progress takeProgress(ByteReader in) {
+    return new CopyAttempt.Progress(
+        in.takeVarint(), in.takeVarint(), in.takeBoolean(), in.takeOptional(in::takeText));
   }
 }

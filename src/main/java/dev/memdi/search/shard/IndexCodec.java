@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -61,10 +60,7 @@ public final class IndexCodec {
     out.putVarint(request.maxBytes());
     switch (request.body()) {
       case IndexRequest.Info() -> out.putByte(INFO);
-      case IndexRequest.TagValues(Bytes field) -> {
-        out.putByte(TAGS);
-        out.putBytes(field);
-      }
+      case IndexRequest.TagValues(Bytes field) -> out.tag(TAGS).putBytes(field);
       case Search search -> {
         out.putByte(SEARCH);
         putSearch(search, out);
@@ -101,7 +97,7 @@ public final class IndexCodec {
   private static void putSearch(Search search, ByteWriter out) {
     QueryText query = search.query();
     out.putBytes(query.text());
-    putMap(query.parameters(), out::putBytes, out);
+    out.putMap(query.parameters(), out::putBytes, out::putBytes);
     out.putByte(query.dialect());
     out.putBoolean(query.verbatim());
     out.putByte(SCORINGS.indexOf(query.scoring()));
@@ -112,10 +108,7 @@ public final class IndexCodec {
         out.putBytes(field);
         out.putBoolean(descending);
       }
-      case Order.ByKey(Optional<Key> after) -> {
-        out.putByte(BY_KEY);
-        out.putOptional(after.map(Key::bytes), out::putBytes);
-      }
+      case Order.ByKey(Optional<Key> after) -> out.tag(BY_KEY).putOptional(after, out::putKey);
     }
     out.putInt(search.limit());
     Content content = search.content();
@@ -138,11 +131,11 @@ public final class IndexCodec {
             takeMap(in, in::takeBytes),
             in.takeByte(),
             in.takeBoolean(),
-            SCORINGS.get((int) in.takeUpTo(SCORINGS.size() - 1, "a scorer"))),
+            in.takeOneOf(SCORINGS, "a scorer")),
         switch (in.takeByte()) {
           case BY_RANK -> new Order.ByRank();
           case BY_FIELD -> new Order.ByField(in.takeBytes(), in.takeBoolean());
-          case BY_KEY -> new Order.ByKey(in.takeOptional(in::takeBytes).map(Key::new));
+          case BY_KEY -> new Order.ByKey(in.takeOptional(in::takeKey));
           default -> throw new MalformedBytesException("unknown order of a search");
         },
         in.takeInt(),
@@ -235,10 +228,7 @@ public final class IndexCodec {
         out.putBytes(info.lastErrorKey());
         out.putText(info.failure());
       }
-      case IndexAnswer.Tags(List<Bytes> values) -> {
-        out.putByte(TAGS);
-        out.putList(values, out::putBytes);
-      }
+      case IndexAnswer.Tags(List<Bytes> values) -> out.tag(TAGS).putList(values, out::putBytes);
       case IndexAnswer.Hits(long total, int nearest, List<Hit> hits) -> {
         out.putByte(SEARCH);
         out.putVarint(total);
@@ -249,10 +239,7 @@ public final class IndexCodec {
         out.putByte(COUNTS);
         putCounts(counts, out);
       }
-      case IndexAnswer.Failure(String line) -> {
-        out.putByte(FAILURE);
-        out.putText(line);
-      }
+      case IndexAnswer.Failure(String line) -> out.tag(FAILURE).putText(line);
     }
     return new Result.Replied(ReplyValue.bulk(out.toBytes()));
   }
@@ -312,7 +299,7 @@ public final class IndexCodec {
 
   private static Hit takeHit(ByteReader in) {
     return new Hit(
-        new Key(in.takeBytes()),
+        in.takeKey(),
         Double.longBitsToDouble(in.takeLong()),
         Double.longBitsToDouble(in.takeLong()),
         in.takeBoolean() ? in.takeBytes() : null,
@@ -322,26 +309,14 @@ public final class IndexCodec {
   private static void putCounts(WordCounts counts, ByteWriter out) {
     out.putSigned(counts.documents());
     out.putSigned(counts.length());
-    putMap(counts.frequencies(), out::putSigned, out);
+    out.putMap(counts.frequencies(), out::putBytes, out::putSigned);
   }
 
   private static WordCounts takeCounts(ByteReader in) {
     return new WordCounts(in.takeSigned(), in.takeSigned(), takeMap(in, in::takeSigned));
   }
 
-  private static <T> void putMap(Map<Bytes, T> map, Consumer<T> put, ByteWriter out) {
-    out.putVarint(map.size());
-    for (Map.Entry<Bytes, T> entry : map.entrySet()) {
-      out.putBytes(entry.getKey());
-      put.accept(entry.getValue());
-    }
-  }
-
   private static <T> Map<Bytes, T> takeMap(ByteReader in, Supplier<T> take) {
-    Map<Bytes, T> map = new TreeMap<>();
-    for (int left = in.takeCount("entries"); left > 0; left--) {
-      map.put(in.takeBytes(), take.get());
-    }
-    return map;
+    return in.takeMap("entries", new TreeMap<>(), in::takeBytes, take);
   }
 }

@@ -27,6 +27,6 @@ public record BatchId(int home, long epoch, long count) {
   }
 
   static BatchId read(ByteReader in) {
-    return new BatchId(TransactionCodec.takeShard(in), in.takeVarint(), in.takeVarint());
+    return new BatchId(in.takeShard(), in.takeVarint(), in.takeVarint());
   }
 }

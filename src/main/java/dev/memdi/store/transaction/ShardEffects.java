@@ -162,11 +162,7 @@ public record ShardEffects(
     }
     if (!furtherUses.isEmpty()) {
       out.putSigned(WITH_USES);
-      out.putVarint(furtherUses.size());
-      furtherUses.forEach((key, times) -> {
-        out.putBytes(key.bytes());
-        out.putSigned(times);
-      });
+      out.putMap(furtherUses, out::putKey, times -> out.putSigned(times));
     }
     out.putSigned(shardTime);
     out.putList(writes, write -> put(write, out));
@@ -194,7 +190,7 @@ public record ShardEffects(
     long next = first == WITH_FLUSH ? in.takeSigned() : first;
     Map<Key, Integer> uses = new LinkedHashMap<>();
     for (int left = next == WITH_USES ? in.takeCount("uses") : 0; left > 0; left--) {
-      uses.put(new Key(in.takeBytes()), (int) in.takeSigned());
+      uses.put(in.takeKey(), (int) in.takeSigned());
     }
     return new ShardEffects(
             next == WITH_USES ? in.takeSigned() : next,
@@ -233,10 +229,7 @@ public record ShardEffects(
         out.putBytes(place);
         out.putBytes(value);
       }
-      case ElementWrite.Remove(Bytes place) -> {
-        out.putByte(REMOVE);
-        out.putBytes(place);
-      }
+      case ElementWrite.Remove(Bytes place) -> out.tag(REMOVE).putBytes(place);
       case ElementWrite.RemoveRange(Bytes from, Bytes to) -> {
         out.putByte(REMOVE_RANGE);
         out.putBytes(from);
@@ -263,8 +256,7 @@ public record ShardEffects(
     if (kind == REMOVAL) {
       return new KeyWrite(StoredValue.removal(key, 0), causes, false, List.of());
     }
-    Optional<Key> holder =
-        kind == COLLECTION_OF_KEY ? Optional.of(new Key(in.takeBytes())) : Optional.empty();
+    Optional<Key> holder = kind == COLLECTION_OF_KEY ? Optional.of(in.takeKey()) : Optional.empty();
     StoredValue stored =
         StoredValue.of(
             key, in.takeBytes(), 0, in.takeBoolean() ? in.takeSigned() : StoredValue.NO_DEADLINE);

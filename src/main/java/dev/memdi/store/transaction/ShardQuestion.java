@@ -42,7 +42,7 @@ public record ShardQuestion(Kind kind, Bytes name, long number) {
   public Answer readAnswer(ByteReader in) {
     long first = in.takeSigned();
     boolean hasKey = kind == Kind.DRAW && in.takeBoolean();
-    return new Answer(first, hasKey ? Optional.of(new Key(in.takeBytes())) : Optional.empty());
+    return new Answer(first, hasKey ? Optional.of(in.takeKey()) : Optional.empty());
   }
 
   public static boolean isIn(Bytes query) {
@@ -65,7 +65,7 @@ public record ShardQuestion(Kind kind, Bytes name, long number) {
     ByteReader in = new ByteReader(query);
     ByteWriter out = new ByteWriter();
     for (in.skip(1); in.remaining() > 0; ) {
-      Kind kind = KINDS.get((int) in.takeUpTo(KINDS.size() - 1, "the kind of a question"));
+      Kind kind = in.takeOneOf(KINDS, "the kind of a question");
       Bytes name = in.takeBytes();
       long number = in.takeSigned();
       StoredValue stored = kind == Kind.COUNT ? null : table.get(new Key(name));
@@ -74,7 +74,7 @@ public record ShardQuestion(Kind kind, Bytes name, long number) {
       } else if (kind == Kind.DRAW) {
         DrawnKey drawn = table.draw(name, number);
         out.putSigned(drawn.among());
-        out.putOptional(drawn.key(), key -> out.putBytes(key.bytes()));
+        out.putOptional(drawn.key(), out::putKey);
       } else if (stored == null || stored.isDue(now)) {
         out.putSigned(Keys.NO_KEY);
       } else {

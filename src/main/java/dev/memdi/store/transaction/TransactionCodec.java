@@ -76,12 +76,7 @@ public final class TransactionCodec {
         if (tag == PIPELINED_COMMIT) {
           out.putVarint(commit.predecessors());
         }
-        out.putList(
-            commit.checks().entrySet(),
-            check -> {
-              out.putBytes(check.getKey().bytes());
-              out.putVarint(check.getValue());
-            });
+        out.putMap(commit.checks(), out::putKey, out::putVarint);
         putEffects(commit.effects(), out);
         putAnswers(commit.answers(), out);
         putAnswers(commit.amended(), out);
@@ -99,7 +94,7 @@ public final class TransactionCodec {
     ByteReader in = new ByteReader(message);
     int tag = in.takeByte();
     return switch (tag) {
-      case BEGIN -> new CommitMessage.Begin(takeShard(in), in.takeVarint());
+      case BEGIN -> new CommitMessage.Begin(in.takeShard(), in.takeVarint());
       case LOCK, BLIND_LOCK ->
           new CommitMessage.Lock(
               BatchId.read(in), takeKeys(in), in.takeBoolean(), tag == BLIND_LOCK);
@@ -135,7 +130,7 @@ public final class TransactionCodec {
             ? message.takeBoolean()
             : message.takeCount("checks") == 0
                 && message.takeCount("shards") > 0
-                && takeShard(message) == 0;
+                && message.takeShard() == 0;
     return hasEffects && ShardEffects.isRetirement(message.takeReader());
   }
 
@@ -155,7 +150,7 @@ public final class TransactionCodec {
   }
 
   static int homeOf(Bytes message) {
-    return takeShard(new ByteReader(message.array(), 1, message.length() - 1));
+    return new ByteReader(message.array(), 1, message.length() - 1).takeShard();
   }
 
   public static Result result(CommitReply reply) {
@@ -181,19 +176,13 @@ public final class TransactionCodec {
         out.putText(locked.room().name());
         out.putList(locked.revisions(), out::putVarint);
       }
-      case CommitReply.Applied(long index) -> {
-        out.putByte(APPLIED);
-        out.putVarint(index);
-      }
+      case CommitReply.Applied(long index) -> out.tag(APPLIED).putVarint(index);
       case CommitReply.Rejected(List<BatchAnswer> settled) -> {
         out.putByte(REJECTED);
         putAnswers(settled, out);
       }
       case CommitReply.Unfinished _ -> out.putByte(UNFINISHED);
-      case CommitReply.Fenced(long epoch) -> {
-        out.putByte(FENCED);
-        out.putVarint(epoch);
-      }
+      case CommitReply.Fenced(long epoch) -> out.tag(FENCED).putVarint(epoch);
     }
     return new Result.Replied(ReplyValue.bulk(out.toBytes()));
   }
@@ -258,7 +247,7 @@ public final class TransactionCodec {
 
   private static void putLock(BatchId id, Collection<Key> keys, boolean whole, ByteWriter out) {
     id.write(out);
-    out.putList(keys, key -> out.putBytes(key.bytes()));
+    out.putList(keys, out::putKey);
     out.putBoolean(whole);
   }
 
@@ -271,13 +260,13 @@ public final class TransactionCodec {
   }
 
   private static List<Key> takeKeys(ByteReader in) {
-    return in.takeList("keys", () -> new Key(in.takeBytes()));
+    return in.takeList("keys", in::takeKey);
   }
 
   private static Map<Key, Long> takeChecks(ByteReader in) {
     Map<Key, Long> checks = new LinkedHashMap<>();
     for (int left = in.takeCount("checks"); left > 0; left--) {
-      checks.put(new Key(in.takeBytes()), in.takeVarint());
+      checks.put(in.takeKey(), in.takeVarint());
     }
     return checks;
   }
@@ -294,18 +283,13 @@ public final class TransactionCodec {
   }
 
   private static void putEffects(SortedMap<Integer, Bytes> effects, ByteWriter out) {
-    out.putList(
-        effects.entrySet(),
-        ofShard -> {
-          out.putVarint(ofShard.getKey());
-          out.putBytes(ofShard.getValue());
-        });
+    out.putMap(effects, shard -> out.putVarint(shard), out::putBytes);
   }
 
   private static SortedMap<Integer, Bytes> takeEffects(ByteReader in) {
     SortedMap<Integer, Bytes> effects = new TreeMap<>();
     for (int left = in.takeCount("shards"); left > 0; left--) {
-      effects.put(takeShard(in), in.takeBytes());
+      effects.put(in.takeShard(), in.takeBytes());
     }
     return effects;
   }
@@ -350,9 +334,5 @@ public final class TransactionCodec {
   private static BatchAnswer.Pop takePop(ByteReader in) {
     return new BatchAnswer.Pop(
         (int) in.takeUpTo(Integer.MAX_VALUE, "a step"), OperationCodec.readCall(in));
-  }
-
-  static int takeShard(ByteReader in) {
-    return (int) in.takeUpTo(Integer.MAX_VALUE, "a shard");
   }
 }

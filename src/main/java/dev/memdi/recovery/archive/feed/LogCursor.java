@@ -32,8 +32,6 @@ public record LogCursor(int firstShard, List<LogPosition> positions) {
   }
 
   public static LogCursor read(ByteReader in) {
-    return new LogCursor(
-        (int) in.takeUpTo(Integer.MAX_VALUE, "a shard"),
-        in.takeList("positions", () -> LogPosition.read(in)));
+    return new LogCursor(in.takeShard(), in.takeList("positions", () -> LogPosition.read(in)));
   }
 }
