@@ -50,9 +50,7 @@ public record PopReceipt(List<Long> confirmed, List<Long> renewed) {
   }
 
   private static Bytes encode(List<Long> tickets) {
-    ByteWriter out = new ByteWriter();
-    tickets.forEach(out::putLong);
-    return out.toBytes();
+    return ByteWriter.encode(out -> tickets.forEach(out::putLong));
   }
 
   private static List<Long> decode(Bytes bytes) {

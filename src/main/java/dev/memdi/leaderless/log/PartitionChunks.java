@@ -40,9 +40,7 @@ public final class PartitionChunks implements Chunked.Chunks {
   @Override
   public Bytes chunk(int number) {
     if (number == made) {
-      ByteWriter out = new ByteWriter();
-      StatesCodec.write(written.next(MAX_KEYS), out);
-      last = out.toBytes();
+      last = ByteWriter.encode(out -> StatesCodec.write(written.next(MAX_KEYS), out));
       made++;
     } else if (number != made - 1) {
       throw new IllegalStateException("page %d after page %d".formatted(number, made - 1));
@@ -54,9 +52,6 @@ public final class PartitionChunks implements Chunked.Chunks {
   public void release() {}
 
   public static Page read(Bytes chunk) {
-    ByteReader in = new ByteReader(chunk);
-    Page page = StatesCodec.readPage(in);
-    in.expectEnd();
-    return page;
+    return ByteReader.decode(chunk, StatesCodec::readPage);
   }
 }

@@ -1,13 +1,11 @@
 package dev.memdi.leaderless.log;
 
-import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.cluster.transport.ActorMessageSerializer;
 import dev.memdi.leaderless.core.StoredChange;
 import dev.memdi.leaderless.wire.StatesCodec;
 import java.io.NotSerializableException;
-import java.util.function.Function;
 
 /**
  * Serializes the events in the logs of partitions, and the heads of their snapshots. Registered in
@@ -62,11 +60,11 @@ public final class PartitionLogSerializer extends ActorMessageSerializer<Partiti
       case KEYS ->
           new PartitionEvent.Encoded(
               in.takeRest(),
-              all -> read(all, rest -> new StoredChange.Keys(StatesCodec.readPut(rest))));
+              all -> new StoredChange.Keys(ByteReader.decode(all, StatesCodec::readPut)));
       case SYNCED ->
           new PartitionEvent.Encoded(
               in.takeRest(),
-              all -> read(all, rest -> new StoredChange.Synced(StatesCodec.readPage(rest))));
+              all -> new StoredChange.Synced(ByteReader.decode(all, StatesCodec::readPage)));
       case COMPLETE_OF_MANY ->
           new PartitionEvent.Forced(
               new StoredChange.Complete(
@@ -79,12 +77,5 @@ public final class PartitionLogSerializer extends ActorMessageSerializer<Partiti
           new PartitionEvent.Forced(new StoredChange.Complete(in.takeBoolean(), 0));
       default -> throw unknown(name);
     };
-  }
-
-  private static StoredChange read(Bytes bytes, Function<ByteReader, StoredChange> codec) {
-    ByteReader in = new ByteReader(bytes);
-    StoredChange change = codec.apply(in);
-    in.expectEnd();
-    return change;
   }
 }

@@ -68,10 +68,8 @@ public record NodeCursors(Cursors cursors) implements Extension {
   }
 
   private static PeerNote note(Cursors.Entry entry) {
-    ByteWriter pages = new ByteWriter();
-    pages.putVarint(entry.place().pages());
+    Bytes pages = ByteWriter.encode(out -> out.putVarint(entry.place().pages()));
     int kind = CACHES.indexOf(entry.cache());
-    return new PeerNote(
-        PeerNote.Topic.CURSORS, kind, entry.number(), entry.place().name(), pages.toBytes());
+    return new PeerNote(PeerNote.Topic.CURSORS, kind, entry.number(), entry.place().name(), pages);
   }
 }

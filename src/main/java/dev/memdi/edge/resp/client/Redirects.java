@@ -103,9 +103,8 @@ public final class Redirects implements Peers.Service {
               return names.isEmpty() ? ReplyValue.NULL : ReplyValue.array(names);
             });
     if (!deliver(note.number(), note.name(), messages)) {
-      ByteWriter target = new ByteWriter();
-      target.putLong(note.number());
-      var broken = new PeerNote(Topic.TRACKING, BROKEN, tracker, Bytes.EMPTY, target.toBytes());
+      Bytes target = ByteWriter.encode(out -> out.putLong(note.number()));
+      var broken = new PeerNote(Topic.TRACKING, BROKEN, tracker, Bytes.EMPTY, target);
       var _ = peers.send(from, broken);
     }
   }

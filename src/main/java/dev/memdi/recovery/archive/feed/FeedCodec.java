@@ -96,9 +96,7 @@ public final class FeedCodec {
   }
 
   public static Bytes record(RestorePoint point) {
-    ByteWriter out = new ByteWriter();
-    point.write(out);
-    return CheckedRecords.encode(0, POINT, out.toBytes());
+    return CheckedRecords.encode(0, POINT, ByteWriter.encode(point::write));
   }
 
   public static RestorePoint readPoint(CheckedRecords.Reader records) throws IOException {

@@ -98,10 +98,9 @@ public final class HotKeysCommands {
   }
 
   private static Plan start(Call call) {
-    ByteWriter options = new ByteWriter();
-    HotKeysOptions.parse(call).write(options);
+    Bytes options = ByteWriter.encode(HotKeysOptions.parse(call)::write);
     Reply refusal = Reply.error("ERR hotkey tracking session already in progress");
-    return change(call, Question.START, options.toBytes(), refusal);
+    return change(call, Question.START, options, refusal);
   }
 
   private static Plan stop(Call call) {

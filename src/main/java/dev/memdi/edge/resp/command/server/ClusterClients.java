@@ -139,14 +139,9 @@ public final class ClusterClients {
   }
 
   private static PeerNote note(Question question, List<Bytes> sent, long limit) {
-    ByteWriter arguments = new ByteWriter();
-    arguments.putList(sent, arguments::putBytes);
+    Bytes arguments = ByteWriter.encode(out -> out.putList(sent, out::putBytes));
     return new PeerNote(
-        PeerNote.Topic.CLIENTS,
-        QUESTIONS.indexOf(question),
-        limit,
-        Bytes.EMPTY,
-        arguments.toBytes());
+        PeerNote.Topic.CLIENTS, QUESTIONS.indexOf(question), limit, Bytes.EMPTY, arguments);
   }
 
   /** A node without a Redis port answers with no bytes. */
