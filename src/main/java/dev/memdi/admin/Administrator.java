@@ -10,6 +10,7 @@ import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.resharding.SpaceReport;
+import dev.memdi.cluster.actor.TimedActor;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.raft.core.log.Peer;
@@ -26,10 +27,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
@@ -41,7 +40,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * other and to their replicas. The leader of each shard then removes it from the shard. When it is
  * in no shard, it leaves the cluster, or is marked as down if it does not answer.
  */
-public final class Administrator extends AbstractBehavior<Administrator.Command> {
+public final class Administrator extends TimedActor<Administrator.Command> {
   /** The administrator's name among its node's actors. */
   public static final String NAME = "administrator";
 
@@ -184,7 +183,6 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
       MembershipActions membership,
       NodeRefs refs) {}
 
-  private final TimerScheduler<Command> timers;
   private final Parts parts;
   private final NodeId self;
   private final RemovalPlan removalPlan;
@@ -196,8 +194,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
 
   private Administrator(
       ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
-    super(context);
-    this.timers = timers;
+    super(context, timers);
     this.parts = parts;
     this.self = parts.self().id();
     this.removalPlan = new RemovalPlan();
@@ -222,11 +219,7 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
   }
 
   @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).build();
-  }
-
-  private Behavior<Command> on(Command command) {
+  protected Behavior<Command> on(Command command) {
     switch (command) {
       case Query query -> queries.reply(query);
       case Answer answer -> queries.answered(answer);
@@ -237,10 +230,10 @@ public final class Administrator extends AbstractBehavior<Administrator.Command>
       case Unwant unwant -> removalExecutor.learn(unwant.nodes(), view);
       case Leave(NodeId node) -> {
         if (node.equals(self) && removalPlan.unwanted().contains(self)) {
-          getContext().getLog().info("leaving the cluster: an operator removed this node");
+          context.getLog().info("leaving the cluster: an operator removed this node");
           parts.membership().leave();
         } else if (node.equals(self)) {
-          getContext().getLog().info("stopping: an operator asked for it");
+          context.getLog().info("stopping: an operator asked for it");
           parts.membership().stop();
         }
       }
