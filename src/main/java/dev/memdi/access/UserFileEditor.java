@@ -2,6 +2,7 @@ package dev.memdi.access;
 
 import dev.memdi.access.UserList.Account;
 import dev.memdi.api.TextFile;
+import dev.memdi.api.jdk.IoSupplier;
 import dev.memdi.config.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -98,18 +99,13 @@ public final class UserFileEditor {
     return "grants-of-" + user;
   }
 
-  /** Makes a secret as {@link #add} takes it. */
-  @FunctionalInterface
-  interface SecretSource {
-    String get() throws IOException;
-  }
-
   /**
    * Creates the file with its first user. If there is a file, it stays as it is.
    *
-   * @param secret is asked only if there is no file, and by one process at a time
+   * @param secret makes a secret as {@link #add} takes it. It is asked only if there is no file,
+   *     and by one process at a time
    */
-  void create(String name, List<String> roles, SecretSource secret) throws IOException {
+  void create(String name, List<String> roles, IoSupplier<String> secret) throws IOException {
     try (UserFileLock _ = lock()) {
       if (!Files.exists(file)) {
         write(read().with(name, roles, secret.get()));

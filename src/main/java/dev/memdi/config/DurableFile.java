@@ -2,6 +2,7 @@ package dev.memdi.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.memdi.api.jdk.IoConsumer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -30,7 +31,7 @@ public final class DurableFile {
    * Replaces a file as a whole, so that a reader sees the old or the new text. Only its owner can
    * read it, unless {@code prepare} changes that before the draft gets its final name.
    */
-  public static void replace(Path file, String text, Preparation prepare) throws IOException {
+  public static void replace(Path file, String text, IoConsumer<Path> prepare) throws IOException {
     Path draft = Files.createTempFile(file.toAbsolutePath().getParent(), ".new-", "");
     try {
       write(draft, text);
@@ -45,11 +46,6 @@ public final class DurableFile {
   /** Replaces a file as a whole with one that only its owner can read. */
   public static void replace(Path file, String text) throws IOException {
     replace(file, text, _ -> {});
-  }
-
-  /** Changes the attributes of a draft. */
-  public interface Preparation {
-    void accept(Path draft) throws IOException;
   }
 
   private static void write(Path draft, String text) throws IOException {

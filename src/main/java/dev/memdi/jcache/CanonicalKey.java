@@ -1,6 +1,7 @@
 package dev.memdi.jcache;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.jdk.IoFunction;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
@@ -40,10 +41,6 @@ final class CanonicalKey {
 
   /** The one object that stands for all with its content. */
   private record Part(Object object, Integer number) {}
-
-  private interface Replacement {
-    Object of(Object part) throws IOException;
-  }
 
   /** The key contains itself. */
   private static final class CycleException extends RuntimeException {
@@ -165,7 +162,8 @@ final class CanonicalKey {
     return sorted.values().stream().flatMap(List::stream).toList();
   }
 
-  private static byte[] write(@Nullable Object root, Replacement replacement) throws IOException {
+  private static byte[] write(@Nullable Object root, IoFunction<Object, Object> replacement)
+      throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (ObjectOutputStream output =
         new ObjectOutputStream(bytes) {
@@ -175,7 +173,7 @@ final class CanonicalKey {
 
           @Override
           protected Object replaceObject(Object object) throws IOException {
-            return replacement.of(object);
+            return replacement.apply(object);
           }
         }) {
       output.writeObject(root);

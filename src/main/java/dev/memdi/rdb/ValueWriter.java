@@ -1,6 +1,7 @@
 package dev.memdi.rdb;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.jdk.IoConsumer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -108,13 +109,9 @@ public final class ValueWriter {
         });
   }
 
-  private interface Contents {
-    void writeTo(RdbOutput out) throws IOException;
-  }
-
-  private static Bytes inMemory(LongConsumer allocations, Contents contents) {
+  private static Bytes inMemory(LongConsumer allocations, IoConsumer<RdbOutput> contents) {
     try (RdbOutput out = new RdbOutput(null, allocations)) {
-      contents.writeTo(out);
+      contents.accept(out);
       out.putChecksum();
       return Bytes.wrap(out.contents().readAllBytes());
     } catch (IOException e) {

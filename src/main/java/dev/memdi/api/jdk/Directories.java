@@ -6,11 +6,19 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.stream.Stream;
 
-/** Deletes temporary directories. */
+/** Lists directories, and deletes temporary ones. */
 public final class Directories {
   private Directories() {}
+
+  /** The files and subdirectories, in no particular order. */
+  public static List<Path> list(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.toList();
+    }
+  }
 
   /** Deletes as much of the directory and its content as it can. Does not follow links. */
   public static void deleteTemporary(Path directory) {

@@ -3,6 +3,7 @@ package dev.memdi.cli.migration;
 import dev.memdi.access.UserRules;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.TextFile;
+import dev.memdi.api.jdk.IoConsumer;
 import dev.memdi.config.RedisConfText;
 import dev.memdi.rdb.RdbReader;
 import java.io.IOException;
@@ -127,16 +128,12 @@ final class RedisConfReader {
     forEachLine(file, lines, line -> directive(split(line), depth));
   }
 
-  private interface LineReader {
-    void read(String line) throws IOException;
-  }
-
-  private static void forEachLine(Path file, List<String> lines, LineReader reader)
+  private static void forEachLine(Path file, List<String> lines, IoConsumer<String> reader)
       throws IOException {
     for (int at = 0; at < lines.size(); at++) {
       try {
         if (!lines.get(at).isEmpty()) {
-          reader.read(lines.get(at));
+          reader.accept(lines.get(at));
         }
       } catch (IllegalArgumentException e) {
         boolean isPasted = lines.get(at).contains(RedisSetup.raw(Bytes.utf8("\u00a0")));

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.api.jdk.IoFunction;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.client.RedisReplies;
 import dev.memdi.client.RespReader;
@@ -31,11 +32,6 @@ final class RedisConnection implements Closeable {
 
   private static final int CONNECT_MILLIS = 5_000;
   private static final int READ_MILLIS = 60_000; // Redis' own repl-timeout
-
-  /** Work on a connection. */
-  interface Request<T> {
-    T on(RedisConnection redis) throws IOException;
-  }
 
   /** An error reply. */
   static final class ErrorReply extends IOException {
@@ -66,9 +62,9 @@ final class RedisConnection implements Closeable {
     }
 
     /** Uses a new connection. A failure ends the import. */
-    <T> T ask(Request<T> request) {
+    <T> T ask(IoFunction<RedisConnection, T> request) {
       try (RedisConnection redis = open(this)) {
-        return request.on(redis);
+        return request.apply(redis);
       } catch (IOException e) {
         throw failure(e);
       }

@@ -3,6 +3,7 @@ package dev.memdi.cli.migration;
 import static dev.memdi.rdb.PieceCommands.arguments;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.jdk.IoConsumer;
 import dev.memdi.rdb.RdbKey;
 import dev.memdi.rdb.RdbListener;
 import dev.memdi.rdb.RdbReader;
@@ -23,10 +24,6 @@ record RedisScan(RedisSource source, RedisConnection redis, RdbListener listener
   private static final long IN_FLIGHT_BYTES = 64 << 10;
   private static final long MAX_READ_MILLIS = 86_400_000;
   private static final int MAX_DATABASES = 1024; // a proxy may accept any SELECT
-
-  private interface PageVisitor {
-    void visit(List<Bytes> keys) throws IOException;
-  }
 
   /** If it {@code counts}, returns how many keys have vanished meanwhile before their deadlines. */
   long read(boolean counts) throws IOException {
@@ -52,12 +49,12 @@ record RedisScan(RedisSource source, RedisConnection redis, RdbListener listener
     return lost;
   }
 
-  private void scan(PageVisitor visitor) throws IOException {
+  private void scan(IoConsumer<List<Bytes>> visitor) throws IOException {
     Bytes cursor = Bytes.utf8("0");
     do {
       List<Bytes> page = redis.call("SCAN", cursor, "COUNT", PAGE);
       cursor = page.removeFirst();
-      visitor.visit(page);
+      visitor.accept(page);
     } while (!cursor.utf8().equals("0"));
   }
 

@@ -9,6 +9,7 @@ import dev.memdi.access.UserRules;
 import dev.memdi.admin.json.UsersJson;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.admin.AdminCommand.ChangeUser.Expected;
+import dev.memdi.api.jdk.IoConsumer;
 import dev.memdi.cli.client.CommandGroup;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.client.NodesOption;
@@ -47,11 +48,6 @@ import picocli.CommandLine.TypeConversionException;
           + " memdi.access.file read it again within two seconds. Comments in the file stay."
     })
 public final class UserCommand extends CommandGroup {
-  /** Uses the file, the cluster's users, or the hash of a new secret. */
-  private interface Work<T> {
-    void run(T with) throws IOException;
-  }
-
   @Option(
       names = "--file",
       paramLabel = "FILE",
@@ -192,12 +188,12 @@ public final class UserCommand extends CommandGroup {
   }
 
   /** Asks for a password, or prints a generated secret once it is stored. */
-  private void newSecret(boolean password, Work<String> storing) throws IOException {
+  private void newSecret(boolean password, IoConsumer<String> storing) throws IOException {
     if (password) {
-      storing.run(Secrets.storedPassword(NewPassword.ask(spec.commandLine().getErr())));
+      storing.accept(Secrets.storedPassword(NewPassword.ask(spec.commandLine().getErr())));
     } else {
       String secret = Secrets.generate();
-      storing.run(Secrets.storedGenerated(secret));
+      storing.accept(Secrets.storedGenerated(secret));
       spec.commandLine().getOut().println(secret);
     }
   }
@@ -299,14 +295,14 @@ public final class UserCommand extends CommandGroup {
       return inCluster(
           at,
           users -> {
-            Work<String> rule =
+            IoConsumer<String> rule =
                 text -> report(users.change(name, List.of(text), Expected.EXISTING));
             if (keepNewest) {
-              rule.run("keepnewest");
+              rule.accept("keepnewest");
             } else if (stdin) {
-              rule.run("#" + Secrets.stored(NewPassword.given()));
+              rule.accept("#" + Secrets.stored(NewPassword.given()));
             } else {
-              newSecret(password, stored -> rule.run("#" + stored));
+              newSecret(password, stored -> rule.accept("#" + stored));
             }
           });
     }
@@ -360,14 +356,14 @@ public final class UserCommand extends CommandGroup {
         && (at.isInEnvironment() || ClusterUsers.areAt(local));
   }
 
-  private int inCluster(NodesOption at, Work<ClusterUsers> work) {
+  private int inCluster(NodesOption at, IoConsumer<ClusterUsers> work) {
     if (givenFile.isPresent()) {
       throw new ParameterException(
           spec.commandLine(), "--at and rules are for the users of a cluster: leave out --file");
     }
     NodesOption.Nodes nodes = at.nodes();
     try {
-      work.run(new ClusterUsers(nodes.client()));
+      work.accept(new ClusterUsers(nodes.client()));
       return ExitCode.OK;
     } catch (ConnectException | UnknownHostException e) {
       report(
@@ -386,11 +382,11 @@ public final class UserCommand extends CommandGroup {
     err.flush();
   }
 
-  private int change(Work<UserFileEditor> work) {
+  private int change(IoConsumer<UserFileEditor> work) {
     file = givenFile.orElse(file);
     PrintWriter err = spec.commandLine().getErr();
     try {
-      work.run(new UserFileEditor(file));
+      work.accept(new UserFileEditor(file));
       return ExitCode.OK;
     } catch (UserFileException e) {
       e.problems().forEach(problem -> err.println("memdi: " + problem));

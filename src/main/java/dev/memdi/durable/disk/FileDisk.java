@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import dev.memdi.api.jdk.Directories;
 import dev.memdi.config.DurableFile;
 import java.io.Closeable;
 import java.io.IOException;
@@ -26,7 +27,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -111,13 +111,11 @@ public final class FileDisk implements Disk {
   /** Earlier releases followed the umask, and Kubernetes' fsGroup opens files at each mount. */
   private static void makePrivate(Path directory) throws IOException {
     List<String> failures = new ArrayList<>();
-    try (Stream<Path> files = Files.list(directory)) {
-      for (Path file : files.filter(FileDisk::isOwn).toList()) {
-        try {
-          DurableFile.makePrivate(file);
-        } catch (IOException e) {
-          failures.add(e.toString());
-        }
+    for (Path file : Directories.list(directory).stream().filter(FileDisk::isOwn).toList()) {
+      try {
+        DurableFile.makePrivate(file);
+      } catch (IOException e) {
+        failures.add(e.toString());
       }
     }
     if (!failures.isEmpty()) {
@@ -201,14 +199,12 @@ public final class FileDisk implements Disk {
   }
 
   static List<String> list(Path directory) throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      return files
-          .filter(Files::isRegularFile)
-          .map(file -> file.getFileName().toString())
-          .filter(name -> !name.equals(LOCK))
-          .sorted()
-          .toList();
-    }
+    return Directories.list(directory).stream()
+        .filter(Files::isRegularFile)
+        .map(file -> file.getFileName().toString())
+        .filter(name -> !name.equals(LOCK))
+        .sorted()
+        .toList();
   }
 
   @Override
@@ -311,10 +307,8 @@ public final class FileDisk implements Disk {
 
   private static void deleteAll(Path directory) throws IOException {
     if (Files.isDirectory(directory)) {
-      try (Stream<Path> files = Files.list(directory)) {
-        for (Path file : files.toList()) {
-          Files.delete(file);
-        }
+      for (Path file : Directories.list(directory)) {
+        Files.delete(file);
       }
       Files.delete(directory);
     }

@@ -1,6 +1,8 @@
 package dev.memdi.node.storage;
 
 import dev.memdi.api.EngineNames;
+import dev.memdi.api.jdk.Directories;
+import dev.memdi.api.jdk.IoSupplier;
 import dev.memdi.engine.Engine;
 import dev.memdi.engine.EngineException;
 import dev.memdi.engine.EngineOptions;
@@ -19,7 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
-import java.util.stream.Stream;
 
 /**
  * An engine in a scratch directory, with copies of a stopped node's stores. Hard links would not
@@ -105,14 +106,8 @@ record CopiedStores(Path source, Path target, Engine engine) implements Engine {
     } catch (IOException e) {
       throw EngineException.failure("can't copy a store: " + e.getMessage(), e);
     }
-    for (Path file : reading(from, () -> list(from))) {
+    for (Path file : reading(from, () -> Directories.list(from))) {
       copy(file, to.resolve(String.valueOf(file.getFileName())));
-    }
-  }
-
-  private static List<Path> list(Path directory) throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      return files.toList();
     }
   }
 
@@ -127,11 +122,7 @@ record CopiedStores(Path source, Path target, Engine engine) implements Engine {
     }
   }
 
-  private interface Read<T> {
-    T get() throws IOException;
-  }
-
-  private static <T> T reading(Path source, Read<T> read) {
+  private static <T> T reading(Path source, IoSupplier<T> read) {
     try {
       return read.get();
     } catch (IOException | UncheckedIOException e) {

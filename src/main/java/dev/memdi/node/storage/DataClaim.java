@@ -1,6 +1,7 @@
 package dev.memdi.node.storage;
 
 import dev.memdi.api.KeyspaceLayout;
+import dev.memdi.api.jdk.IoFunction;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.config.InvalidConfigException;
 import dev.memdi.config.NodeSettings;
@@ -84,17 +85,13 @@ public final class DataClaim {
     return !data.isBlank() && DataDirectory.isClaimed(Path.of(data));
   }
 
-  interface Reading<T> {
-    T of(DataDirectory directory) throws IOException;
-  }
-
   /** Reads from the data directory without a lock. Empty if no node has claimed it. */
-  static <T> Optional<T> peek(Settings settings, Reading<T> reading) {
+  static <T> Optional<T> peek(Settings settings, IoFunction<DataDirectory, T> reading) {
     if (!isClaimed(settings)) {
       return Optional.empty();
     }
     try (Disk disk = ReadOnlyDisk.open(Path.of(settings.node().storage().data()))) {
-      return Optional.of(reading.of(new DataDirectory(disk)));
+      return Optional.of(reading.apply(new DataDirectory(disk)));
     } catch (IOException e) {
       throw refusal(String.valueOf(e.getMessage()));
     }

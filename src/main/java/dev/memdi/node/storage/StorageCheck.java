@@ -8,6 +8,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.KeyspaceLayout;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.jdk.IoSupplier;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.config.InvalidConfigException;
 import dev.memdi.config.NodeSettings;
@@ -179,18 +180,14 @@ public final class StorageCheck {
     return serve(unused(places.inJournal("leaderless")));
   }
 
-  private interface Attempt<T> {
-    T run() throws IOException;
-  }
-
   /**
    * Retries until the plugin answers, because its database may start at the same time as the node.
    */
-  private <T> T await(String plugin, Attempt<T> attempt) throws IOException {
+  private <T> T await(String plugin, IoSupplier<T> attempt) throws IOException {
     CompletableFuture<?> stopped = system.getWhenTerminated().toCompletableFuture();
     while (true) {
       try {
-        return attempt.run();
+        return attempt.get();
       } catch (IOException e) {
         if (stopped.isDone()) {
           throw e;

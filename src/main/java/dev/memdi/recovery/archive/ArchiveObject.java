@@ -7,6 +7,7 @@ import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.CheckedRecords;
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.jdk.IoSupplier;
 import dev.memdi.recovery.archive.store.ArchiveStore;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
@@ -110,15 +111,12 @@ final class ArchiveObject implements Closeable {
     return open(store, name, kind, () -> store.read(name));
   }
 
-  interface Source {
-    InputStream open() throws IOException;
-  }
-
-  static ArchiveObject open(ArchiveStore store, String name, Kind kind, Source source)
+  static ArchiveObject open(
+      ArchiveStore store, String name, Kind kind, IoSupplier<InputStream> source)
       throws IOException {
     try {
       return new ArchiveObject(
-          name, store.locate(name), kind, new BufferedInputStream(source.open()));
+          name, store.locate(name), kind, new BufferedInputStream(source.get()));
     } catch (ArchiveStore.MissingException e) {
       throw new DamagedObjectException(name, store.locate(name), "is missing");
     }

@@ -5,6 +5,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.api.codec.CopyStream;
+import dev.memdi.api.jdk.IoConsumer;
 import dev.memdi.api.resharding.ShardLifecycle;
 import dev.memdi.command.Popped;
 import dev.memdi.engine.Engine;
@@ -71,11 +72,6 @@ public final class ShardReplay implements AutoCloseable {
     HeapFull() {
       super(null, null, false, false);
     }
-  }
-
-  /** Receives the keys of a shard. */
-  public interface PageSink {
-    void accept(CopyStream.Page page) throws IOException;
   }
 
   /** One entry may have many commands that each copy a large value, so each is checked. */
@@ -290,7 +286,7 @@ public final class ShardReplay implements AutoCloseable {
    *
    * @param shardTime TTLs count from it, or from the last stamp if that is later
    */
-  public void export(long shardTime, PageSink sink) throws IOException {
+  public void export(long shardTime, IoConsumer<CopyStream.Page> sink) throws IOException {
     checkNoChunkIsMissing();
     ShardSnapshot snapshot = state.capture(PAGE_BYTES);
     try {

@@ -1,8 +1,8 @@
 package dev.memdi.recovery.archive.store;
 
+import dev.memdi.api.jdk.IoSupplier;
 import dev.memdi.recovery.archive.store.ArchiveStore.DeniedException;
 import dev.memdi.recovery.archive.store.ArchiveStore.ExistsException;
-import dev.memdi.recovery.archive.store.S3Requests.Attempt;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -134,7 +134,7 @@ public final class S3File implements Closeable {
   private boolean uploadInParts(
       Path file, boolean overwrite, Map<String, String> write, Progress progress)
       throws IOException {
-    Attempt<String> begin =
+    IoSupplier<String> begin =
         () ->
             store
                 .call("write", name)
@@ -186,7 +186,7 @@ public final class S3File implements Closeable {
 
   /** Runs the request that makes the object appear. An earlier attempt may have been done. */
   private boolean publish(
-      boolean overwrite, Map<String, String> write, Progress progress, Attempt<Boolean> request)
+      boolean overwrite, Map<String, String> write, Progress progress, IoSupplier<Boolean> request)
       throws IOException {
     return patiently(
         progress,
@@ -196,7 +196,7 @@ public final class S3File implements Closeable {
             if (!overwrite && isSeen(false)) {
               throw new ExistsException(store.locate(name));
             }
-            return request.run();
+            return request.get();
           } catch (IOException e) {
             boolean mayBeDone = e instanceof ExistsException || S3Requests.hasStatus(e, 404);
             if (mayBeDone && store.isFrom(name, write)) {
@@ -257,7 +257,7 @@ public final class S3File implements Closeable {
     }
   }
 
-  private <T> T patiently(Progress progress, Attempt<T> attempt) throws IOException {
+  private <T> T patiently(Progress progress, IoSupplier<T> attempt) throws IOException {
     return store.requests.retrying(progress::retrying, attempt);
   }
 

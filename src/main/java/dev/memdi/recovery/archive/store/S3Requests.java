@@ -1,5 +1,6 @@
 package dev.memdi.recovery.archive.store;
 
+import dev.memdi.api.jdk.IoSupplier;
 import dev.memdi.recovery.archive.store.ArchiveStore.DeniedException;
 import dev.memdi.recovery.archive.store.ArchiveStore.ExistsException;
 import dev.memdi.recovery.archive.store.ArchiveStore.MissingException;
@@ -23,10 +24,6 @@ import software.amazon.awssdk.core.sync.RequestBody;
 
 /** Runs calls of the SDK within a time limit, retries them, and explains their failures. */
 final class S3Requests {
-  interface Attempt<T> {
-    T run() throws IOException;
-  }
-
   private final String server;
   private final Duration patience;
   private volatile boolean wasReached;
@@ -46,11 +43,11 @@ final class S3Requests {
    *
    * @param onRetry gets each failure that is followed by another attempt
    */
-  <T> T retrying(Consumer<IOException> onRetry, Attempt<T> attempt) throws IOException {
+  <T> T retrying(Consumer<IOException> onRetry, IoSupplier<T> attempt) throws IOException {
     long begun = System.nanoTime();
     for (long pause = 250; ; pause = Math.min(2 * pause, 5_000)) {
       try {
-        return attempt.run();
+        return attempt.get();
       } catch (DeniedException | ExistsException | MissingException | InterruptedIOException e) {
         throw e;
       } catch (IOException e) {
