@@ -2,23 +2,21 @@ package dev.memdi.admin;
 
 import dev.memdi.api.Finding;
 import dev.memdi.api.Findings;
-import dev.memdi.cluster.actor.Extensions;
+import dev.memdi.config.PerSystem;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Extension;
-import org.apache.pekko.actor.typed.ExtensionId;
 
 /** The problems of the servers for clients in one actor system. They start after its node. */
-public final class EdgeFindings implements Extension {
-  private static final ExtensionId<EdgeFindings> ID = Extensions.id(_ -> new EdgeFindings());
+public final class EdgeFindings {
+  private static final PerSystem<EdgeFindings> INSTANCE = new PerSystem<>(_ -> new EdgeFindings());
 
   private final Findings findings = new Findings();
 
   private EdgeFindings() {}
 
   public static EdgeFindings of(ActorSystem<?> system) {
-    return ID.apply(system);
+    return INSTANCE.of(system);
   }
 
   /**

@@ -2,17 +2,15 @@ package dev.memdi.admin;
 
 import dev.memdi.access.Caller;
 import dev.memdi.api.Bytes;
-import dev.memdi.cluster.actor.Extensions;
+import dev.memdi.config.PerSystem;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Extension;
-import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
 
 /** Lets HTTP and the Java API reach the Redis server of their node, which may start later. */
-public final class RedisGateway implements Extension {
-  private static final ExtensionId<RedisGateway> ID = Extensions.id(_ -> new RedisGateway());
+public final class RedisGateway {
+  private static final PerSystem<RedisGateway> INSTANCE = new PerSystem<>(_ -> new RedisGateway());
 
   /** A connection without a socket. Thread-safe. */
   public interface Connection {
@@ -49,7 +47,7 @@ public final class RedisGateway implements Extension {
   private RedisGateway() {}
 
   public static RedisGateway of(ActorSystem<?> system) {
-    return ID.apply(system);
+    return INSTANCE.of(system);
   }
 
   public void register(Server started) {

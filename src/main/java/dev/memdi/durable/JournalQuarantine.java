@@ -1,6 +1,7 @@
 package dev.memdi.durable;
 
-import dev.memdi.durable.disk.PerSystem;
+import dev.memdi.api.jdk.IoFunction;
+import dev.memdi.config.PerSystem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
@@ -65,7 +66,7 @@ public final class JournalQuarantine {
   }
 
   private static AtomicReference<Optional<JournalQuarantine>> loaded(ActorSystem<?> system) {
-    return LOADED.of(system.classicSystem());
+    return LOADED.of(system);
   }
 
   private static String id(String name, int number) {
@@ -103,14 +104,10 @@ public final class JournalQuarantine {
     logs = next;
   }
 
-  private interface Change {
-    Ids of(Ids before) throws IOException;
-  }
-
   /** One change at a time, since each writes the whole note. */
-  private synchronized void apply(String name, Change change) {
+  private synchronized void apply(String name, IoFunction<Ids, Ids> change) {
     try {
-      write(name, change.of(ids(name)));
+      write(name, change.apply(ids(name)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -123,7 +120,7 @@ public final class JournalQuarantine {
       this.name = name;
     }
 
-    private CompletionStage<Void> change(Change change) {
+    private CompletionStage<Void> change(IoFunction<Ids, Ids> change) {
       return CompletableFuture.runAsync(
           () -> apply(name, change), system.dispatchers().lookup(DispatcherSelector.blocking()));
     }

@@ -1,25 +1,23 @@
 package dev.memdi.link;
 
-import dev.memdi.cluster.actor.Extensions;
+import dev.memdi.config.PerSystem;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.util.ReferenceCountUtil;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Extension;
-import org.apache.pekko.actor.typed.ExtensionId;
 
 /**
  * Lets the test kit drop all traffic on a node's links, as a network partition does. Links have
  * this handler only while Pekko's remoting is in its test mode.
  */
-public final class LinkGate implements Extension {
+public final class LinkGate {
   /** The setting that enables this gate, and the equivalent in Pekko's remoting. */
   public static final String TEST_MODE = "pekko.remote.artery.advanced.test-mode";
 
-  private static final ExtensionId<LinkGate> ID =
-      Extensions.id(system -> new LinkGate(system.settings().config().getBoolean(TEST_MODE)));
+  private static final PerSystem<LinkGate> INSTANCE =
+      new PerSystem<>(system -> new LinkGate(system.settings().config().getBoolean(TEST_MODE)));
 
   private final boolean enabled;
   private volatile boolean closed;
@@ -29,7 +27,7 @@ public final class LinkGate implements Extension {
   }
 
   public static LinkGate of(ActorSystem<?> system) {
-    return ID.apply(system);
+    return INSTANCE.of(system);
   }
 
   /** While the gate is closed, no link sends or receives a byte. */

@@ -2,6 +2,7 @@ package dev.memdi.memory;
 
 import dev.memdi.api.Refusal;
 import dev.memdi.api.RefusalKind;
+import dev.memdi.config.PerSystem;
 import dev.memdi.config.Settings;
 import dev.memdi.table.HeapUse;
 import java.time.Duration;
@@ -12,11 +13,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Extension;
-import org.apache.pekko.actor.typed.ExtensionId;
 
 /** The account for a node's heap: its data, and a child for each other use. Thread-safe. */
-public final class MemoryAccount implements Extension {
+public final class MemoryAccount {
   /** The interval of the checks while connections hold memory, or work waits for it. */
   public static final Duration CHECK = Duration.ofMillis(250);
 
@@ -26,16 +25,13 @@ public final class MemoryAccount implements Extension {
   /** A loan leaves this much to a request or an answer, which suffices for a page of a scan. */
   private static final long MIN_MESSAGE = 5 << 20;
 
-  private static final ExtensionId<MemoryAccount> ID =
-      new ExtensionId<>() {
-        @Override
-        public MemoryAccount createExtension(ActorSystem<?> system) {
-          long heap = Runtime.getRuntime().maxMemory();
-          return new MemoryAccount(
-              new MemoryRules(heap, heap / 2, MemoryRules.NO_CAP),
-              (delay, task) -> schedule(system, delay, task));
-        }
-      };
+  private static final PerSystem<MemoryAccount> INSTANCE =
+      PerSystem.typed(system -> {
+        long heap = Runtime.getRuntime().maxMemory();
+        return new MemoryAccount(
+            new MemoryRules(heap, heap / 2, MemoryRules.NO_CAP),
+            (delay, task) -> schedule(system, delay, task));
+      });
 
   final BiConsumer<Duration, Runnable> timer;
 
@@ -64,7 +60,7 @@ public final class MemoryAccount implements Extension {
 
   /** The account of the node that runs in this actor system. */
   public static MemoryAccount of(ActorSystem<?> system) {
-    return ID.apply(system);
+    return INSTANCE.of(system);
   }
 
   /** Like {@link #of(ActorSystem)}, and applies the node's settings. */

@@ -1,6 +1,6 @@
 package dev.memdi.routing;
 
-import dev.memdi.cluster.actor.Extensions;
+import dev.memdi.config.PerSystem;
 import dev.memdi.config.Settings;
 import dev.memdi.memory.ChildAccount;
 import dev.memdi.memory.ConnectionAccounts;
@@ -14,22 +14,20 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Extension;
-import org.apache.pekko.actor.typed.ExtensionId;
 
 /**
  * Paces the large answers of a node's clients: each waits for a reservation of the memory for
  * replies. Thread-safe.
  */
-public final class ClientMemory implements Extension {
+public final class ClientMemory {
   /** A client that holds less is not counted, and a smaller answer waits only among thousands. */
   public static final int SMALL = 16 << 10;
 
   /** The time for an answer to reach the queue of its connection's thread. */
   private static final Duration HANDOVER = Duration.ofMillis(50);
 
-  private static final ExtensionId<ClientMemory> ID =
-      Extensions.id(system ->
+  private static final PerSystem<ClientMemory> INSTANCE =
+      PerSystem.typed(system ->
           new ClientMemory(MemoryAccount.of(system), task -> afterHandover(system, task)));
 
   private final MemoryAccount account;
@@ -55,7 +53,7 @@ public final class ClientMemory implements Extension {
 
   /** That of the node that runs in this actor system. */
   public static ClientMemory of(ActorSystem<?> system, Settings settings) {
-    ClientMemory memory = ID.apply(system);
+    ClientMemory memory = INSTANCE.of(system);
     var _ = MemoryAccount.of(system, settings);
     memory.commandMemory = settings.limits().commandMemory();
     return memory;

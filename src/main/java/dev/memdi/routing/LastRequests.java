@@ -1,6 +1,6 @@
 package dev.memdi.routing;
 
-import dev.memdi.cluster.actor.Extensions;
+import dev.memdi.config.PerSystem;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -8,18 +8,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Extension;
-import org.apache.pekko.actor.typed.ExtensionId;
 
 /**
  * Lets the edges of a stopping node wait for the requests that outlast their drain, which they
  * could otherwise only report as unknown. Thread-safe.
  */
-public final class LastRequests implements Extension {
+public final class LastRequests {
   /** Also the time for an outcome to reach its client, or for a batch to send its next round. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-  private static final ExtensionId<LastRequests> ID = Extensions.id(LastRequests::new);
+  private static final PerSystem<LastRequests> INSTANCE = PerSystem.typed(LastRequests::new);
 
   private final ActorSystem<?> system;
   private volatile Supplier<CompletionStage<Boolean>> finish =
@@ -30,7 +28,7 @@ public final class LastRequests implements Extension {
   }
 
   public static LastRequests of(ActorSystem<?> system) {
-    return ID.apply(system);
+    return INSTANCE.of(system);
   }
 
   /** {@code finish} sends {@link ShardSession.Finish}, and returns whether to wait longer. */

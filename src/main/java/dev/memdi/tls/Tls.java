@@ -1,6 +1,7 @@
 package dev.memdi.tls;
 
 import dev.memdi.api.Findings;
+import dev.memdi.config.PerSystem;
 import dev.memdi.config.Settings;
 import dev.memdi.config.TlsSettings;
 import io.micrometer.core.instrument.Gauge;
@@ -15,11 +16,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
-import org.apache.pekko.actor.AbstractExtensionId;
-import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.actor.Extension;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.dispatch.Dispatchers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,16 +26,10 @@ import org.slf4j.LoggerFactory;
  * TLS of one actor system. Certificates protect all its connections. Without them, a {@link
  * ClusterSecret} protects Pekko's remoting.
  */
-public final class Tls implements Extension {
+public final class Tls {
   private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
 
-  private static final AbstractExtensionId<Tls> ID =
-      new AbstractExtensionId<>() {
-        @Override
-        public Tls createExtension(ExtendedActorSystem system) {
-          return new Tls(system);
-        }
-      };
+  private static final PerSystem<Tls> INSTANCE = new PerSystem<>(Tls::new);
 
   /** A changed file is read again after this time, since its writer may not have finished. */
   private static final Duration SETTLES_WITHIN = Duration.ofSeconds(1);
@@ -47,7 +39,7 @@ public final class Tls implements Extension {
   private final Optional<SSLContext> ofSecret;
   private final Executor handshakes = handshakes();
 
-  private Tls(ExtendedActorSystem system) {
+  private Tls(ActorSystem system) {
     Settings all = Settings.from(system.settings().config());
     this.settings = all.tls();
     this.certificates =
@@ -84,12 +76,8 @@ public final class Tls implements Extension {
     return pool;
   }
 
-  public static Tls of(ActorSystem<?> system) {
-    return of(Adapter.toClassic(system));
-  }
-
-  static Tls of(org.apache.pekko.actor.ActorSystem system) {
-    return ID.get(system);
+  public static Tls of(ClassicActorSystemProvider system) {
+    return INSTANCE.of(system);
   }
 
   /**
@@ -103,7 +91,7 @@ public final class Tls implements Extension {
     }
   }
 
-  private void scheduleReload(ExtendedActorSystem system, Certificates files, Duration pause) {
+  private void scheduleReload(ActorSystem system, Certificates files, Duration pause) {
     var _ =
         system
             .scheduler()

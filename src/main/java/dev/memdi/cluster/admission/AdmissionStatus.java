@@ -1,7 +1,7 @@
 package dev.memdi.cluster.admission;
 
-import dev.memdi.cluster.actor.Extensions;
 import dev.memdi.config.Address;
+import dev.memdi.config.PerSystem;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -10,16 +10,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Extension;
-import org.apache.pekko.actor.typed.ExtensionId;
 
 /**
  * Shows the decisions of the {@link AdmissionController} to a node's actors: whether they may use
  * the data directory, and with which nodes they may work. Without a controller, everything is
  * allowed. Thread-safe.
  */
-public final class AdmissionStatus implements Extension {
-  private static final ExtensionId<AdmissionStatus> ID = Extensions.id(_ -> new AdmissionStatus());
+public final class AdmissionStatus {
+  private static final PerSystem<AdmissionStatus> INSTANCE =
+      new PerSystem<>(_ -> new AdmissionStatus());
 
   /**
    * @param trust by address
@@ -42,7 +41,7 @@ public final class AdmissionStatus implements Extension {
   private AdmissionStatus() {}
 
   public static AdmissionStatus of(ActorSystem<?> system) {
-    return ID.apply(system);
+    return INSTANCE.of(system);
   }
 
   public SealScope seals() {

@@ -1,7 +1,7 @@
 package dev.memdi.cluster.transport;
 
-import dev.memdi.cluster.actor.Extensions;
 import dev.memdi.cluster.transport.LargeMessageReceiver.LargeMessage;
+import dev.memdi.config.PerSystem;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -9,8 +9,6 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.FunctionRef;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Extension;
-import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import scala.runtime.BoxedUnit;
 
@@ -19,8 +17,8 @@ import scala.runtime.BoxedUnit;
  * MessageSender} and the references of {@link ActorLocator} and {@link RefCodec} use it, so no
  * actor has to know of a broken link. A message passes one relay at most. Thread-safe.
  */
-public final class Relays implements Extension {
-  private static final ExtensionId<Relays> ID = Extensions.id(Relays::new);
+public final class Relays {
+  private static final PerSystem<Relays> INSTANCE = PerSystem.typed(Relays::new);
 
   /**
    * A node that forwards messages.
@@ -41,7 +39,7 @@ public final class Relays implements Extension {
   }
 
   public static Relays of(ActorSystem<?> system) {
-    return ID.apply(system);
+    return INSTANCE.of(system);
   }
 
   /**

@@ -1,6 +1,6 @@
 package dev.memdi.cluster.transport;
 
-import dev.memdi.cluster.actor.Extensions;
+import dev.memdi.config.PerSystem;
 import dev.memdi.memory.MemoryAccount;
 import dev.memdi.memory.Reservation;
 import dev.memdi.memory.Use;
@@ -13,16 +13,14 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.actor.typed.Extension;
-import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The messages that this node sends or receives in fragments. Actors ask for these, so that they
  * resend no message whose original is in flight. Thread-safe.
  */
-public final class Transfers implements Extension {
-  private static final ExtensionId<Transfers> ID = Extensions.id(Transfers::new);
+public final class Transfers {
+  private static final PerSystem<Transfers> INSTANCE = PerSystem.typed(Transfers::new);
 
   private final ActorSystem<?> system;
   private final Map<ActorPath, Long> bytesByReceiver = new ConcurrentHashMap<>();
@@ -35,7 +33,7 @@ public final class Transfers implements Extension {
   }
 
   public static Transfers of(ActorSystem<?> system) {
-    return ID.apply(system);
+    return INSTANCE.of(system);
   }
 
   /** Sets the test whether the heap has space for the copies of a message of a given length. */

@@ -1,5 +1,6 @@
 package dev.memdi.durable.disk;
 
+import dev.memdi.config.PerSystem;
 import dev.memdi.durable.compression.Zstandard;
 import java.io.IOException;
 import java.io.UncheckedIOException;

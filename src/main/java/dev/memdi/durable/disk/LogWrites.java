@@ -1,5 +1,6 @@
 package dev.memdi.durable.disk;
 
+import dev.memdi.config.PerSystem;
 import org.apache.pekko.actor.ActorSystem;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package dev.memdi.durable.disk;
 
+import dev.memdi.config.PerSystem;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.memdi.durable.journal;
 
-import dev.memdi.durable.disk.PerSystem;
+import dev.memdi.config.PerSystem;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,6 +1,6 @@
 package dev.memdi.durable.journal;
 
-import dev.memdi.durable.disk.PerSystem;
+import dev.memdi.config.PerSystem;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.ActorSystem;

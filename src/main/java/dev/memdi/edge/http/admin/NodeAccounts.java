@@ -8,9 +8,9 @@ import dev.memdi.api.Status;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.jdk.Futures;
-import dev.memdi.cluster.actor.Extensions;
 import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
+import dev.memdi.config.PerSystem;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.memory.MemoryAccount;
 import java.util.List;
@@ -18,24 +18,22 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Extension;
-import org.apache.pekko.actor.typed.ExtensionId;
 
 /** Collects the memory accounts of all nodes. */
-public final class NodeAccounts implements Extension {
+public final class NodeAccounts {
   private static final PeerNote QUESTION = new PeerNote(PeerNote.Topic.ACCOUNTS, 0, 0, Bytes.EMPTY);
-  private static final ExtensionId<NodeAccounts> ID = Extensions.id(_ -> new NodeAccounts());
+  private static final PerSystem<NodeAccounts> INSTANCE = new PerSystem<>(_ -> new NodeAccounts());
 
   private volatile Peers peers = Peers.none();
 
   /** Lets the node report its account to its peers, and ask for theirs. */
   public static void share(ActorSystem<?> system, Peers peers) {
     peers.serve(QUESTION.topic(), (_, _) -> encode(MemoryAccount.of(system)));
-    ID.apply(system).peers = peers;
+    INSTANCE.of(system).peers = peers;
   }
 
   static CompletionStage<AccountsJson> ask(RequestContext context) {
-    Peers peers = ID.apply(context.backend().system()).peers;
+    Peers peers = INSTANCE.of(context.backend().system()).peers;
     return Futures.<SortedMap<NodeId, Bytes>>of(done -> peers.ask(QUESTION, done))
         .thenApply(answers -> {
           answers.put(peers.self(), peers.askSelf(QUESTION));
