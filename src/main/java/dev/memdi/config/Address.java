@@ -1,6 +1,9 @@
 package dev.memdi.config;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
 /** A host name or IP address, and a port. */
@@ -32,6 +35,15 @@ public record Address(String host, int port) {
   static boolean isPlainHost(String host) {
     return !host.isEmpty()
         && host.chars().noneMatch(c -> c <= ' ' || c == ':' || c == '/' || c == '[' || c == ']');
+  }
+
+  /** The IP addresses of a host; empty if the name service does not know it. May block. */
+  public static List<InetAddress> resolve(String host) {
+    try {
+      return List.of(InetAddress.getAllByName(host));
+    } catch (UnknownHostException e) {
+      return List.of();
+    }
   }
 
   @Override

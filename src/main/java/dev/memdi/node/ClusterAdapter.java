@@ -29,7 +29,6 @@ import dev.memdi.link.LinkRegistry;
 import dev.memdi.link.PeerLinks;
 import dev.memdi.node.lookup.NameServiceSource;
 import dev.memdi.node.lookup.RegistryClient;
-import dev.memdi.node.startup.NodeConfig;
 import dev.memdi.tls.Tls;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -214,7 +213,7 @@ final class ClusterAdapter implements MembershipActions {
 
   private NodeSource dns(Address name) {
     return new NameServiceSource(
-        name, NodeConfig::resolve, system.dispatchers().lookup(DispatcherSelector.blocking()));
+        name, Address::resolve, system.dispatchers().lookup(DispatcherSelector.blocking()));
   }
 
   private NodeSource registries() {

@@ -2,15 +2,14 @@ package dev.memdi.cli.server;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import dev.memdi.config.Address;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
-import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Finds the address at which other nodes reach this one, so that a new node has to know nothing but
@@ -38,7 +37,7 @@ final class OwnAddress {
     if (!name.isEmpty()) {
       String own = config.getString(HOST);
       String host = isSet ? own : hostOf(name);
-      List<InetAddress> found = waits ? await(host) : addresses(host);
+      List<InetAddress> found = waits ? await(host) : Address.resolve(host);
       return (isSet ? found.stream() : found.stream().filter(OwnAddress::isHere))
           .findFirst()
           .map(OwnAddress::text)
@@ -52,7 +51,7 @@ final class OwnAddress {
       return Optional.empty();
     }
     return registries.stream()
-        .flatMap(registry -> addresses(hostOf(registry.toString())).stream())
+        .flatMap(registry -> Address.resolve(hostOf(registry.toString())).stream())
         .flatMap(address -> towards(address).stream())
         .findFirst()
         .or(() -> {
@@ -72,20 +71,12 @@ final class OwnAddress {
     return (colon < 0 ? address : address.substring(0, colon)).replaceAll("[\\[\\]]", "");
   }
 
-  private static List<InetAddress> addresses(String host) {
-    try {
-      return Stream.of(InetAddress.getAllByName(host)).toList();
-    } catch (UnknownHostException e) {
-      return List.of();
-    }
-  }
-
   private static List<InetAddress> await(String host) {
-    List<InetAddress> found = addresses(host);
+    List<InetAddress> found = Address.resolve(host);
     try {
       for (int second = 0; found.isEmpty() && second < SECONDS_FOR_DNS; second++) {
         Thread.sleep(1000);
-        found = addresses(host);
+        found = Address.resolve(host);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

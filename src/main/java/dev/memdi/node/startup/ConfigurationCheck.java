@@ -3,6 +3,7 @@ package dev.memdi.node.startup;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.CannotStartException;
+import dev.memdi.config.Address;
 import dev.memdi.config.InvalidConfigException;
 import dev.memdi.config.Settings;
 import dev.memdi.node.engine.NodeEngines;
@@ -61,7 +62,7 @@ public final class ConfigurationCheck {
   /** Only warns, because a seed's host name may be registered later. */
   private void checkSeeds() {
     settings.cluster().seeds().stream()
-        .filter(seed -> NodeConfig.resolve(seed.host()).isEmpty())
+        .filter(seed -> Address.resolve(seed.host()).isEmpty())
         .map("the seed %s cannot be resolved now (memdi.cluster.seeds)"::formatted)
         .forEach(warnings::add);
   }

@@ -28,8 +28,6 @@ import dev.memdi.config.Settings;
 import dev.memdi.node.storage.UnusedInitialShards;
 import dev.memdi.tls.RemotingTls;
 import dev.memdi.tls.Tls;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,7 +143,7 @@ public final class NodeConfig {
     if (own.isEmpty() || !given.getString(name).equals(cluster.host())) {
       return given;
     }
-    String host = new SeedHostMatcher(NodeConfig::resolve).of(own.get(), cluster.seeds());
+    String host = new SeedHostMatcher(Address::resolve).of(own.get(), cluster.seeds());
     if (host.equals(own.get().host())) {
       return given;
     }
@@ -154,14 +152,6 @@ public final class NodeConfig {
     return given.getString(listensAt).isEmpty()
         ? whole.withValue(listensAt, fromAnyRef(cluster.host()))
         : whole;
-  }
-
-  public static List<InetAddress> resolve(String host) {
-    try {
-      return List.of(InetAddress.getAllByName(host));
-    } catch (UnknownHostException e) {
-      return List.of();
-    }
   }
 
   private static Config withNeedsOfPekko(Config given) {
