@@ -25,4 +25,10 @@ public sealed interface Condition {
    * keyspaces.
    */
   record Seen(Context context) implements Condition {}
+
+  /** The key is still at that revision, or still absent if that is {@link Revision#NONE}. */
+  @Internal
+  static Condition stillAt(Revision revision) {
+    return revision.equals(Revision.NONE) ? ABSENT : new AtRevision(revision);
+  }
 }

@@ -67,7 +67,7 @@ public final class Database {
     Key[] found = new Key[shards];
     for (int tag = 0, missing = shards; missing > 0; tag++) {
       Key key = key(SCRIPTS, Bytes.utf8(name + "{" + tag + "}"));
-      int shard = HashSlot.shardOf(HashSlot.of(key), shards);
+      int shard = HashSlot.shardOf(key, shards);
       if (found[shard] == null) {
         found[shard] = key;
         missing--;

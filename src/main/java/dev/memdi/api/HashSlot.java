@@ -65,6 +65,11 @@ public final class HashSlot {
     return (int) ((long) slot * shards / SLOTS);
   }
 
+  /** The shard, out of {@code shards}, that serves a key. */
+  public static int shardOf(Key key, int shards) {
+    return shards == 1 ? 0 : shardOf(of(key), shards);
+  }
+
   /** The end of the tag that begins at {@code open}, or a negative number if there is none. */
   private static int endOfTag(byte[] bytes, int open, int to) {
     int close = open < 0 ? -1 : indexOf(bytes, '}', open + 1, to);

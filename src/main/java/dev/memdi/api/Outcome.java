@@ -14,6 +14,14 @@ public sealed interface Outcome {
   /** The operation may have been executed, or may still be. */
   record Unknown(String why) implements Outcome {}
 
+  /** The outcome of a step or a read that may have failed. */
+  @Internal
+  static Outcome of(Result result, Assurance assurance) {
+    return result instanceof Result.Failed(Refusal refusal)
+        ? new Refused(refusal)
+        : new Done(result, assurance);
+  }
+
   @Internal
   default boolean isRefusedAs(RefusalKind kind) {
     return this instanceof Refused(Refusal refusal) && refusal.kind() == kind;

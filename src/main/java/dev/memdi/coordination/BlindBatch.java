@@ -86,7 +86,7 @@ final class BlindBatch implements Batch {
     for (WaitingExec request : requests) {
       for (Step step : request.exec.steps().steps()) {
         var set = (Operation.Set) ((Step.Make) step).change();
-        int shard = HashSlot.shardOf(HashSlot.of(set.key()), context.shards());
+        int shard = HashSlot.shardOf(set.key(), context.shards());
         keys.get(shard).add(set.key());
         // the whole key takes the place of the prefix
         runs.get(shard).add(set.key().bytes(), set.value().array(), 0, 0, 0, set.value().length());

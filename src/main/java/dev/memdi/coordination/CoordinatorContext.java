@@ -29,7 +29,6 @@ record CoordinatorContext(
   /** Whether all declared keys of a request are in the home. */
   boolean hasAllKeysOf(WaitingExec request) {
     return shards == 1
-        || request.exec.keys().stream()
-            .allMatch(key -> HashSlot.shardOf(HashSlot.of(key), shards) == home);
+        || request.exec.keys().stream().allMatch(key -> HashSlot.shardOf(key, shards) == home);
   }
 }

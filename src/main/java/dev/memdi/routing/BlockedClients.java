@@ -181,8 +181,7 @@ public final class BlockedClients {
   static void report(List<ActorRef<Command>> sessions, List<Popped> pops, Delivery delivery) {
     Map<Integer, List<Popped>> byShard = new TreeMap<>();
     for (Popped popped : pops) {
-      int shard =
-          sessions.size() == 1 ? 0 : HashSlot.shardOf(HashSlot.of(popped.key()), sessions.size());
+      int shard = HashSlot.shardOf(popped.key(), sessions.size());
       boolean fails = delivery == Delivery.FAILED;
       if (fails || popped.ticket() != Popped.NO_TICKET) {
         byShard.computeIfAbsent(shard, _ -> new ArrayList<>()).add(popped);

@@ -47,16 +47,12 @@ public final class BlockingCall {
   record KeyShards(List<ActorRef<ShardSession.Command>> sessions, List<DirectReads> reads) {
 
     ActorRef<ShardSession.Command> sessionOf(Key key) {
-      return sessions.get(shardOf(key));
+      return sessions.get(HashSlot.shardOf(key, sessions.size()));
     }
 
     /** A revision that the key's shard has reached; -1 if this node has no replica of it. */
     long reached(Key key) {
-      return reads.get(shardOf(key)).appliedIndex();
-    }
-
-    private int shardOf(Key key) {
-      return HashSlot.shardOf(HashSlot.of(key), sessions.size());
+      return reads.get(HashSlot.shardOf(key, sessions.size())).appliedIndex();
     }
   }
 
@@ -97,7 +93,7 @@ public final class BlockingCall {
       Duration timeout,
       Consumer<Outcome> whenDone) {
     this.step = step;
-    this.request = new Request(operation(step.call()), ack, consistency, timeout);
+    this.request = new Request(DataCommands.operation(step), ack, consistency, timeout);
     this.command = DataCommands.of(step.call().words());
     this.whenDone = whenDone;
     for (KeySpec.Use use : command.keys().find(step.call().words())) {
@@ -227,9 +223,7 @@ public final class BlockingCall {
   /** The outcome of the only step of an attempt. */
   static Outcome ofStep(Outcome outcome) {
     if (outcome instanceof Outcome.Done(Result.Many(var all), var assurance) && all.size() == 1) {
-      return all.getFirst() instanceof Result.Failed(Refusal refusal)
-          ? new Outcome.Refused(refusal)
-          : new Outcome.Done(all.getFirst(), assurance);
+      return Outcome.of(all.getFirst(), assurance);
     }
     return outcome;
   }
@@ -256,14 +250,8 @@ public final class BlockingCall {
             first.seed(),
             first.level(),
             first.touches());
-    return new Request(
-        operation(again), request.ack(), Consistency.LINEARIZABLE, request.timeout());
-  }
-
-  private Operation operation(CommandCall call) {
-    return step.writes()
-        ? new Operation.Steps(List.of(), List.of(new Step.Call(call, true)))
-        : new Operation.Call(call);
+    Operation operation = DataCommands.operation(new Step.Call(again, step.writes()));
+    return new Request(operation, request.ack(), Consistency.LINEARIZABLE, request.timeout());
   }
 
   /** Marks the call as spanning several shards, so that a coordinator runs its attempts. */

@@ -52,7 +52,7 @@ public record ExecRouting(int shards, Sender sender) {
   }
 
   int shardOf(Key key) {
-    return HashSlot.shardOf(HashSlot.of(key), shards);
+    return HashSlot.shardOf(key, shards);
   }
 
   /** Executes an operation for which a coordinator {@linkplain #isNeededFor is needed}. */

@@ -19,10 +19,6 @@ import java.util.stream.IntStream;
  * @param shards the number of shards
  */
 record OperationSplit(int shards) {
-  private int shardOf(Key key) {
-    return shards == 1 ? 0 : HashSlot.shardOf(HashSlot.of(key), shards);
-  }
-
   /** The parts of an operation, at least one. */
   List<Part> parts(Operation operation) {
     return switch (operation) {
@@ -53,7 +49,7 @@ record OperationSplit(int shards) {
   }
 
   private List<Part> whole(Operation operation, Key key) {
-    return List.of(new Part(shardOf(key), operation, List.of()));
+    return List.of(new Part(HashSlot.shardOf(key, shards), operation, List.of()));
   }
 
   private List<Part> everywhere(Operation operation) {
@@ -75,7 +71,7 @@ record OperationSplit(int shards) {
       List<T> items, List<Key> keys, Function<List<T>, Operation> operation) {
     TreeMap<Integer, List<Integer>> byShard = new TreeMap<>();
     for (int i = 0; i < items.size(); i++) {
-      byShard.computeIfAbsent(shardOf(keys.get(i)), s -> new ArrayList<>()).add(i);
+      byShard.computeIfAbsent(HashSlot.shardOf(keys.get(i), shards), s -> new ArrayList<>()).add(i);
     }
     List<Part> parts = new ArrayList<>();
     byShard.forEach((shard, positions) ->

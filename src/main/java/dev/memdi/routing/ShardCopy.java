@@ -43,6 +43,13 @@ public interface ShardCopy {
     record Opened(ShardCopy copy) implements Opening {}
 
     record Refused(Refusal refusal) implements Opening {}
+
+    /** Closes the snapshot, if one was opened, for a reader that has stopped waiting. */
+    default void discard() {
+      if (this instanceof Opened(ShardCopy copy)) {
+        copy.close();
+      }
+    }
   }
 
   /** The answer to a request for keys or for a chunk. */

@@ -205,15 +205,11 @@ public final class KeyspaceScripts implements Scripts {
 
   /** The shard to which the router sends a script with these keys. */
   private int homeOf(List<Key> keys) {
-    int home = shards == 1 || keys.isEmpty() ? 0 : shardOf(keys.getFirst());
+    int home = keys.isEmpty() ? 0 : HashSlot.shardOf(keys.getFirst(), shards);
     for (int i = 1; home != 0 && i < keys.size(); i++) {
-      home = shardOf(keys.get(i)) == home ? home : 0;
+      home = HashSlot.shardOf(keys.get(i), shards) == home ? home : 0;
     }
     return home;
-  }
-
-  private int shardOf(Key key) {
-    return HashSlot.shardOf(HashSlot.of(key), shards);
   }
 
   private ScriptRequest request(Step.Script step) {

@@ -156,7 +156,7 @@ public final class PublishedTable {
       if (result != null) {
         accesses.read(read, result, table.keys(), shardTime);
       }
-      return result == null ? null : TableReader.outcome(result, assurance);
+      return result == null ? null : Outcome.of(result, assurance);
     }
 
     private @Nullable Result read(

@@ -284,7 +284,7 @@ final class ReadExecutor {
           one,
           arrived,
           result -> {
-            answer(replyTo, one, TableReader.outcome(result, assurance), arrived, true);
+            answer(replyTo, one, Outcome.of(result, assurance), arrived, true);
             replies.send();
           });
     } else if ((one.read() instanceof Operation.Scan || one.read() instanceof Operation.Names)
@@ -387,7 +387,7 @@ final class ReadExecutor {
       Result result = Allowance.bound(page, Allowance.of(one.sequence()));
       return () -> {
         end.run();
-        answer(replyTo, one, TableReader.outcome(result, assurance), arrived, true);
+        answer(replyTo, one, Outcome.of(result, assurance), arrived, true);
         replies.send();
       };
     });
@@ -414,7 +414,7 @@ final class ReadExecutor {
     }
     long allowed = Allowance.of(one.sequence());
     state.limitMemory(bounds.commandMemory().getAsLong()); // a resharding's loan lowers it
-    return TableReader.outcome(
+    return Outcome.of(
         state.read(one.read(), at, bounds.pageBytes(), bounds.answerBytes(), allowed), assurance);
   }
 }

@@ -1,6 +1,5 @@
 package dev.memdi.store;
 
-import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Context;
@@ -227,12 +226,6 @@ final class TableReader {
       case ElementQuery.Named _, ElementQuery.Size _, ElementQuery.Memory _ -> false;
       case ElementQuery.All _, ElementQuery.Page _, ElementQuery.Sample _ -> true;
     };
-  }
-
-  static Outcome outcome(Result result, Assurance assurance) {
-    return result instanceof Result.Failed(Refusal refusal)
-        ? new Outcome.Refused(refusal)
-        : new Outcome.Done(result, assurance);
   }
 
   /** The outcome of a step or a read that may have failed. */

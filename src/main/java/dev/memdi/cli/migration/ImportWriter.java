@@ -86,7 +86,7 @@ public final class ImportWriter {
   }
 
   int shardOf(Key key) {
-    return HashSlot.shardOf(HashSlot.of(key), values.length);
+    return HashSlot.shardOf(key, values.length);
   }
 
   /** Sets the markers. From now on each write gives them a new value that starts so. */

@@ -50,11 +50,11 @@ public record ClientRequest(long sequence, String keyspace, int shard, Request r
     if (keys.isEmpty()) {
       return ANY;
     }
-    int first = HashSlot.shardOf(HashSlot.of(keys.getFirst()), shards);
+    int first = HashSlot.shardOf(keys.getFirst(), shards);
     boolean spansShards =
         (operation instanceof Operation.Batch || operation instanceof Operation.Steps)
             && keys.size() > 1
-            && keys.stream().anyMatch(key -> HashSlot.shardOf(HashSlot.of(key), shards) != first);
+            && keys.stream().anyMatch(key -> HashSlot.shardOf(key, shards) != first);
     return spansShards ? 0 : first; // the leader of shard 0 coordinates such writes
   }
 }

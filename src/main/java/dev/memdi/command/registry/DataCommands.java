@@ -7,7 +7,6 @@ import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
-import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.command.Arguments;
@@ -169,9 +168,7 @@ public final class DataCommands {
     }
     Result result =
         done.result() instanceof Result.Many(var only) ? only.getFirst() : done.result();
-    return result instanceof Result.Failed(Refusal refusal)
-        ? new Outcome.Refused(refusal)
-        : new Outcome.Done(result, done.assurance());
+    return Outcome.of(result, done.assurance());
   }
 
   /** The keys as the command's row finds them. An unknown command fails without using any. */

@@ -235,7 +235,7 @@ public final class KeyUses {
     }
 
     private int shardOf(Key key) {
-      return HashSlot.shardOf(HashSlot.of(key), shards);
+      return HashSlot.shardOf(key, shards);
     }
   }
 }

@@ -84,10 +84,7 @@ record DecisionLog(Sequencer sequencer, Executor thread, Key key) {
       Duration timeout,
       Consumer<Optional<Known>> whenDone,
       Consumer<Outcome> whenFailed) {
-    Condition unchanged =
-        known.revision().equals(Revision.NONE)
-            ? Condition.ABSENT
-            : new Condition.AtRevision(known.revision());
+    Condition unchanged = Condition.stillAt(known.revision());
     ask(
         new Operation.Set(key, value, Expiry.NEVER, unchanged),
         timeout,

@@ -72,8 +72,7 @@ public record EmbeddedBackend(
     boolean spansShards =
         request.operation() instanceof Operation.Batch batch
             && batch.onlySets()
-            && keys.stream().map(it -> HashSlot.shardOf(HashSlot.of(it), shards)).distinct().count()
-                > 1;
+            && keys.stream().map(it -> HashSlot.shardOf(it, shards)).distinct().count() > 1;
     long begun = System.nanoTime();
     order.submit(
         keys,

@@ -73,7 +73,7 @@ public final class KeyspaceView implements AutoCloseable {
   }
 
   int shardOf(Key key) {
-    return HashSlot.shardOf(HashSlot.of(key), shards.size());
+    return HashSlot.shardOf(key, shards.size());
   }
 
   @Override

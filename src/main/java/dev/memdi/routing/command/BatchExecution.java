@@ -348,7 +348,7 @@ public abstract sealed class BatchExecution permits OrderedExecution, UnorderedE
         outcomes[group.numbers[i]] =
             batch.isInTransaction(group.numbers[i])
                 ? new Outcome.Done(results.get(i), assurance)
-                : CommandBatch.outcomeOf(results.get(i), assurance);
+                : Outcome.of(results.get(i), assurance);
       }
     } else if (Allowance.excess(outcome) != null
         || (mayBeOfNeighbours(outcome) && group.reachesBeyond(group.numbers[0]))) {

@@ -9,7 +9,6 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
-import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
@@ -192,7 +191,7 @@ public final class CommandBatch {
     for (int i = 0; i < each.length; i++) {
       each[i] =
           all instanceof Outcome.Done(Result.Many(var results), Assurance assurance)
-              ? outcomeOf(results.get(i), assurance)
+              ? Outcome.of(results.get(i), assurance)
               : all;
     }
     return new StepAnswers(each, 0, each.length);
@@ -381,11 +380,5 @@ public final class CommandBatch {
     return steps.size() == 1 && steps.getFirst() instanceof Step.Make(Operation.Change change)
         ? change
         : new Operation.Steps(List.of(), steps);
-  }
-
-  public static Outcome outcomeOf(Result result, Assurance assurance) {
-    return result instanceof Result.Failed(Refusal refusal)
-        ? new Outcome.Refused(refusal)
-        : new Outcome.Done(result, assurance);
   }
 }

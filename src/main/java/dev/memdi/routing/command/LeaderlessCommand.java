@@ -126,7 +126,7 @@ record LeaderlessCommand(Router router, List<Key> keys, long epochMillis, long s
         outcomes,
         at ->
             outcomes[at] instanceof Outcome.Done(Result result, Assurance assurance)
-                ? CommandBatch.outcomeOf(result, assurance)
+                ? Outcome.of(result, assurance)
                 : outcomes[at]);
     try {
       var reply = plan.reply().apply(new StepAnswers(outcomes, 0, outcomes.length));

@@ -54,7 +54,7 @@ public final class RefusingRouter extends OneGenerationRouter {
 
   @Override
   public int shardOf(Key key) {
-    return HashSlot.shardOf(HashSlot.of(key), shards());
+    return HashSlot.shardOf(key, shards());
   }
 
   @Override

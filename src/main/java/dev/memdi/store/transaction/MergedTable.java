@@ -129,7 +129,7 @@ public final class MergedTable implements WritableTable, LookupCounter {
   }
 
   public int shardOf(Key key) {
-    return hasOneShard() ? 0 : HashSlot.shardOf(HashSlot.of(key), shardCount);
+    return HashSlot.shardOf(key, shardCount);
   }
 
   public boolean hasOneShard() {

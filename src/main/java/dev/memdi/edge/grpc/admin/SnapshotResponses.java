@@ -77,11 +77,6 @@ final class SnapshotResponses implements ResponseSource<SnapshotResponse> {
   /** Also releases a snapshot that is opened only later. */
   @Override
   public void close() {
-    var _ =
-        opening.thenAccept(opened -> {
-          if (opened instanceof ShardCopy.Opening.Opened(ShardCopy copy)) {
-            copy.close();
-          }
-        });
+    var _ = opening.thenAccept(ShardCopy.Opening::discard);
   }
 }

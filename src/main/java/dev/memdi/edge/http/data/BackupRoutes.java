@@ -79,7 +79,7 @@ public final class BackupRoutes {
         .await(opening, ProblemType.UNAVAILABLE)
         .whenComplete((opened, failure) -> {
           if (failure != null) {
-            var _ = opening.thenAccept(BackupRoutes::closeLate);
+            var _ = opening.thenAccept(ShardCopy.Opening::discard);
           }
         })
         .thenApply(opened -> answer(context.node(), opened, shard, shards));
@@ -128,13 +128,6 @@ public final class BackupRoutes {
             })
             .watchTermination((_, ended) ->
                 ended.whenCompleteAsync((_, _) -> snapshots.close(), Thread::startVirtualThread)));
-  }
-
-  /** Closes a snapshot that was opened after the request had timed out. */
-  private static void closeLate(ShardCopy.Opening opening) {
-    if (opening instanceof ShardCopy.Opening.Opened(ShardCopy copy)) {
-      copy.close();
-    }
   }
 
   private static HttpResponse answer(

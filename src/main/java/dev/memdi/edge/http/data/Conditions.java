@@ -79,7 +79,7 @@ record Conditions(Optional<EntityTags> match, Optional<EntityTags> noneMatch) {
             return CompletableFuture.failedFuture(failure);
           }
           return left > 1
-              ? attempt(write, at(current.get()), left - 1)
+              ? attempt(write, Condition.stillAt(current.get()), left - 1)
               : CompletableFuture.failedFuture(
                   new Rejection(Problem.of(new Refusal.Busy("the queue of writes to this key"))));
         });
@@ -108,12 +108,8 @@ record Conditions(Optional<EntityTags> match, Optional<EntityTags> noneMatch) {
         .map(tag -> new Revision(Long.parseLong(tag)))
         .filter(this::allow)
         .findFirst()
-        .map(Conditions::at)
+        .map(Condition::stillAt)
         .orElse(NEVER);
-  }
-
-  private static Condition at(Revision revision) {
-    return revision.equals(Revision.NONE) ? Condition.ABSENT : new Condition.AtRevision(revision);
   }
 
   /**

@@ -198,13 +198,8 @@ public final class WatchedKeys {
   /** The conditions of the transaction's write. */
   public List<Operation.Check> checks() {
     List<Operation.Check> checks = new ArrayList<>();
-    revisions.forEach((key, revision) ->
-        checks.add(
-            new Operation.Check(
-                key,
-                revision.equals(Revision.NONE)
-                    ? Condition.ABSENT
-                    : new Condition.AtRevision(revision))));
+    revisions.forEach(
+        (key, revision) -> checks.add(new Operation.Check(key, Condition.stillAt(revision))));
     return checks;
   }
 }

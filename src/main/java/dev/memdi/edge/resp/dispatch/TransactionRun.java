@@ -331,7 +331,7 @@ public final class TransactionRun {
   private void answerSteps(Outcome.Done done) {
     List<Result> results = ((Result.Many) done.result()).results();
     Outcome[] outcomes = new Outcome[results.size()];
-    Arrays.setAll(outcomes, i -> CommandBatch.outcomeOf(results.get(i), done.assurance()));
+    Arrays.setAll(outcomes, i -> Outcome.of(results.get(i), done.assurance()));
     int next = 0;
     for (int i = 0; i < plans.size(); i++) {
       if (plans.get(i) instanceof Plan.Keyed keyed) {

@@ -294,7 +294,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
   private static int servingShard(ClientMessage message, int shards) {
     return switch (message) {
       case ClientRequest asked -> ClientRequest.shardOf(asked.request().operation(), shards);
-      case QuorumReadRequest read -> HashSlot.shardOf(HashSlot.of(read.key()), shards);
+      case QuorumReadRequest read -> HashSlot.shardOf(read.key(), shards);
       default -> message.shard();
     };
   }
