@@ -227,11 +227,6 @@ final class ClusterReport {
     return replica.peers().stream().anyMatch(peer -> isSame(peer.node(), node));
   }
 
-  /** The names of the voters' nodes. */
-  static List<String> voters(List<Status.Peer> peers) {
-    return peers.stream().filter(Status.Peer::voter).map(peer -> peer.node().name()).toList();
-  }
-
   static boolean isSame(NodeId one, NodeId other) {
     return one.name().equals(other.name());
   }

@@ -100,6 +100,6 @@ public record QuorumRead(Key key, boolean all, Duration timeout) {
               ? CompletableFuture.completedStage(here.get().peers())
               : administration.cluster().thenApply(all -> all.exactShard(shard).replicas());
         })
-        .thenApply(ClusterReport::voters);
+        .thenApply(Status.Peer::voters);
   }
 }

@@ -33,13 +33,7 @@ final class RemovalPlan {
    * nor on the one that is removed.
    */
   SortedSet<NodeId> completedBy(NodeId self, ClusterView view) {
-    boolean first =
-        view.nodes().stream()
-            .map(ClusterView.Node::id)
-            .filter(view::reaches)
-            .findFirst()
-            .filter(self::equals)
-            .isPresent();
+    boolean first = view.ids().filter(view::reaches).findFirst().filter(self::equals).isPresent();
     TreeSet<NodeId> own = new TreeSet<>(unwanted);
     own.removeIf(node -> !first && !node.equals(self));
     return own;
@@ -133,7 +127,7 @@ final class RemovalPlan {
     }
     // by name, since a replica may have another identity than the node's process
     List<String> others =
-        ClusterReport.voters(leader.peers()).stream()
+        Status.Peer.voters(leader.peers()).stream()
             .filter(name -> !name.equals(node.name()))
             .toList();
     if (unwanted.stream().map(NodeId::name).toList().containsAll(others)) {

@@ -72,10 +72,7 @@ final class StatusQueries {
           whenDone.accept(
               new Status.Losses(
                   reports.stream().map(Administrator.LossReport::losses).toList(),
-                  view.nodes().stream()
-                      .map(ClusterView.Node::id)
-                      .filter(id -> !answered.contains(id))
-                      .toList()));
+                  view.ids().filter(id -> !answered.contains(id)).toList()));
         });
   }
 

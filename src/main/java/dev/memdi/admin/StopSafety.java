@@ -26,7 +26,7 @@ final class StopSafety {
     for (Status.Replica replica : stopping.replicas()) {
       int shard = replica.shard();
       long committed = earlier.map(report -> report.shard(shard).commitIndex()).orElse(0L);
-      List<String> voters = ClusterReport.voters(replica.peers());
+      List<String> voters = Status.Peer.voters(replica.peers());
       List<String> missing =
           voters.stream()
               .filter(name -> !name.equals(self))

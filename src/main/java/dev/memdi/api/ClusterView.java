@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The nodes of the cluster as one node sees them at the moment, ordered by their IDs. Only a hint:
@@ -62,6 +63,26 @@ public record ClusterView(List<Node> nodes, Reach reach, SortedMap<String, Sickn
       long commandMemory) {
     /** The feature level of this version. */
     public static final int LATEST = 12;
+
+    /** This node under an identity and with a reachability that may differ from its own. */
+    public Node seenAs(NodeId id, boolean reachable) {
+      return new Node(
+          id,
+          address,
+          http,
+          resp,
+          reachable,
+          leaving,
+          memory,
+          stopping,
+          level,
+          holdsData,
+          commandMemory);
+    }
+  }
+
+  public Stream<NodeId> ids() {
+    return nodes.stream().map(Node::id);
   }
 
   /** This view with only the nodes that may hold replicas. */

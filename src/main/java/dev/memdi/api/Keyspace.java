@@ -138,6 +138,12 @@ public record Keyspace(
     return new Keyspace(name, first, shards, durability, onMajorityLoss, ack, read, other);
   }
 
+  /** This keyspace with another one's defaults for requests, and its policy for a lost majority. */
+  public Keyspace withPolicyOf(Keyspace other) {
+    return new Keyspace(
+        name, first, shards, durability, other.onMajorityLoss, other.ack, other.read, quota);
+  }
+
   public boolean isOnDisk() {
     return durability != Durability.MEMORY;
   }

@@ -61,7 +61,12 @@ public final class Status {
    * A member of a shard. Only the leader knows {@code lag}, the number of entries that the member
    * does not have yet.
    */
-  public record Peer(NodeId node, boolean voter, Optional<Long> lag) {}
+  public record Peer(NodeId node, boolean voter, Optional<Long> lag) {
+    /** The names of the voters' nodes. */
+    public static List<String> voters(List<Peer> peers) {
+      return peers.stream().filter(Peer::voter).map(peer -> peer.node().name()).toList();
+    }
+  }
 
   /** The memory in bytes that the data of a node takes, and its limit; both are 0 if unknown. */
   public record Memory(long used, long limit) {

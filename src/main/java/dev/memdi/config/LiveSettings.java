@@ -201,7 +201,7 @@ public final class LiveSettings implements Supplier<Settings> {
     }
     InForce present = inForce;
     Keyspace known = present.keyspaces.get(keyspace.name());
-    Keyspace current = known == null ? keyspace : withPolicy(keyspace, known);
+    Keyspace current = known == null ? keyspace : keyspace.withPolicyOf(known);
     Quota quota = present.agreed.quotas.get(keyspace.name());
     return quota == null || !present.isConfigured(keyspace) ? current : current.with(quota);
   }
@@ -266,18 +266,6 @@ public final class LiveSettings implements Supplier<Settings> {
   /** The name of the setting that has a keyspace's eviction policy. */
   public static String evictionKey(String keyspace) {
     return LiveKeys.path(keyspace, "eviction");
-  }
-
-  private static Keyspace withPolicy(Keyspace keyspace, Keyspace other) {
-    return new Keyspace(
-        keyspace.name(),
-        keyspace.first(),
-        keyspace.shards(),
-        keyspace.durability(),
-        other.onMajorityLoss(),
-        other.ack(),
-        other.read(),
-        keyspace.quota());
   }
 
   /** The value that is set for the cluster, if it is in force here. */

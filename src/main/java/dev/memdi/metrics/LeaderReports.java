@@ -58,7 +58,7 @@ final class LeaderReports {
       }
       if (!member.voter() && progress != null) {
         copying.add(progress.match());
-        copying.add(chunksHeld(progress));
+        copying.add(progress.chunksHeld());
       }
     }
     if (!copying.equals(standing)) {
@@ -74,13 +74,6 @@ final class LeaderReports {
         answering,
         TimeUnit.NANOSECONDS.toMillis(now - movedAt),
         rate.isSteady());
-  }
-
-  /** Counts only acknowledged chunks: a chunk may be sent again and again without effect. */
-  private static int chunksHeld(Progress progress) {
-    return progress.mode() instanceof Progress.Mode.Installing installing
-        ? installing.acknowledged()
-        : 0;
   }
 
   /** An idle leader sends few heartbeats, so a member may have been silent for some time. */

@@ -43,10 +43,7 @@ public final class PlacementMeters {
   }
 
   private static boolean isMoving(Status.Replica replica, Optional<Seats> assignments) {
-    TreeSet<String> voters = new TreeSet<>();
-    replica.peers().stream()
-        .filter(Status.Peer::voter)
-        .forEach(voter -> voters.add(voter.node().name()));
+    TreeSet<String> voters = new TreeSet<>(Status.Peer.voters(replica.peers()));
     return assignments.filter(wanted -> !wanted.nodes().equals(voters)).isPresent();
   }
 }

@@ -2,7 +2,6 @@ package dev.memdi.raft;
 
 import dev.memdi.api.Answers;
 import dev.memdi.api.codec.Allowance;
-import dev.memdi.raft.core.Progress;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
 import dev.memdi.raft.environment.ReplicaEnvironment;
@@ -80,9 +79,7 @@ final class BusyReports {
           .peers()
           .forEach((id, peer) -> {
             if (core.configuration().isVoter(id) && peer.match() < commit) {
-              caughtUp += peer.match();
-              caughtUp +=
-                  peer.mode() instanceof Progress.Mode.Installing it ? it.acknowledged() : 0;
+              caughtUp += peer.match() + peer.chunksHeld();
             }
           });
     } else {

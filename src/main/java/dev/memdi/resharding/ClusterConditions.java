@@ -27,8 +27,8 @@ record ClusterConditions(ClusterCatalog catalog, ClusterView view, ClusterSettin
     Set<String> answered =
         answers.stream().map(NodeSpace::name).collect(Collectors.toCollection(TreeSet::new));
     SortedSet<String> receivers =
-        view.holders().nodes().stream()
-            .map(ClusterView.Node::id)
+        view.holders()
+            .ids()
             .filter(view::reaches)
             .map(NodeId::name)
             .collect(Collectors.toCollection(TreeSet::new));

@@ -154,11 +154,7 @@ final class ReplicaMoves {
   }
 
   private static SortedSet<String> voters(Status.Shard shard) {
-    SortedSet<String> names = new TreeSet<>();
-    shard.replicas().stream()
-        .filter(Status.Peer::voter)
-        .forEach(replica -> names.add(replica.node().name()));
-    return names;
+    return new TreeSet<>(Status.Peer.voters(shard.replicas()));
   }
 
   private static List<String> without(SortedSet<String> names, SortedSet<String> others) {

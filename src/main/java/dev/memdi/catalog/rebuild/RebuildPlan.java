@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The plan for rebuilding a lost catalog.
@@ -71,21 +72,17 @@ record RebuildPlan(int generation, GenerationMessage.State source) {
 
   /** Whether these are more than half of the nodes with data. Two majorities share a node. */
   static boolean isMajority(ClusterView view, Collection<NodeId> nodes) {
-    return names(nodes.stream().filter(node -> !view.isWithoutData(node)).toList()).size()
-        > names(ids(view)).size() / 2;
+    return names(nodes.stream().filter(node -> !view.isWithoutData(node))).size()
+        > names(view.holders().ids()).size() / 2;
   }
 
   static List<String> silent(ClusterView view, Collection<GenerationMessage.State> states) {
-    Set<String> silent = names(ids(view));
-    silent.removeAll(names(states.stream().map(GenerationMessage.State::node).toList()));
+    Set<String> silent = names(view.holders().ids());
+    silent.removeAll(names(states.stream().map(GenerationMessage.State::node)));
     return List.copyOf(silent);
   }
 
-  private static List<NodeId> ids(ClusterView view) {
-    return view.holders().nodes().stream().map(ClusterView.Node::id).toList();
-  }
-
-  private static Set<String> names(Collection<NodeId> nodes) {
-    return nodes.stream().map(NodeId::name).collect(Collectors.toCollection(TreeSet::new));
+  private static Set<String> names(Stream<NodeId> nodes) {
+    return nodes.map(NodeId::name).collect(Collectors.toCollection(TreeSet::new));
   }
 }

@@ -55,7 +55,7 @@ final class AdmittedView {
       if (trust.isExcluded()) {
         nodes.remove(node);
       } else if (trust == Trust.UNDECIDED && peers.view().reaches(node.id())) {
-        nodes.set(nodes.indexOf(node), unreachable(node));
+        nodes.set(nodes.indexOf(node), node.seenAs(node.id(), /* reachable= */ false));
         undecided.add(node.id());
         undecidedSince.putIfAbsent(node.id(), now);
       }
@@ -94,20 +94,5 @@ final class AdmittedView {
 
   private static Trust beforeHandshake(ClusterView.Node node) {
     return OldestRelease.accepts(node) ? Trust.UNDECIDED : Trust.OLD_RELEASE;
-  }
-
-  private static ClusterView.Node unreachable(ClusterView.Node node) {
-    return new ClusterView.Node(
-        node.id(),
-        node.address(),
-        node.http(),
-        node.resp(),
-        false,
-        node.leaving(),
-        node.memory(),
-        node.stopping(),
-        node.level(),
-        node.holdsData(),
-        node.commandMemory());
   }
 }

@@ -31,10 +31,7 @@ final class KnownPeers {
   }
 
   void viewChanged(ClusterView changed) {
-    view.nodes().stream()
-        .map(ClusterView.Node::id)
-        .filter(node -> changed.node(node).isEmpty())
-        .forEach(this::forget);
+    view.ids().filter(node -> changed.node(node).isEmpty()).forEach(this::forget);
     view = changed;
   }
 

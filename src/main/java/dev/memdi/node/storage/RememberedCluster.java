@@ -13,7 +13,6 @@ import dev.memdi.cluster.discovery.FormerCluster;
 import dev.memdi.config.Settings;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.core.DurableState;
-import dev.memdi.raft.core.log.Member;
 import dev.memdi.raft.storage.StoredLog;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -104,6 +103,6 @@ public final class RememberedCluster implements ClusterMemory {
         note.generation(),
         state.log().lastTerm(),
         state.log().lastIndex(),
-        state.log().configuration().voters().stream().map(Member::id).toList());
+        state.log().configuration().voterIds().toList());
   }
 }

@@ -263,10 +263,7 @@ public final class MembershipPlan {
       return Optional.empty();
     }
     List<NodeId> voters =
-        core.log().configuration().voters().stream()
-            .map(Member::id)
-            .filter(id -> !unwanted.contains(id))
-            .toList();
+        core.log().configuration().voterIds().filter(id -> !unwanted.contains(id)).toList();
     Optional<NodeId> named = voters.stream().filter(id -> id.name().equals(lead)).findFirst();
     if (voters.isEmpty() || (!lead.isEmpty() && named.isEmpty())) {
       return Optional.empty();
@@ -286,7 +283,7 @@ public final class MembershipPlan {
    * follow.
    */
   public static NodeId firstCandidate(Configuration initialVoters, int shard) {
-    return inTurn(initialVoters.voters().stream().map(Member::id).toList(), shard);
+    return inTurn(initialVoters.voterIds().toList(), shard);
   }
 
   private static NodeId inTurn(List<NodeId> voters, int shard) {

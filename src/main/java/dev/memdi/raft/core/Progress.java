@@ -56,6 +56,11 @@ public record Progress(
     }
   }
 
+  /** Counts only acknowledged chunks: a chunk may be sent again and again without effect. */
+  public int chunksHeld() {
+    return mode instanceof Mode.Installing installing ? installing.acknowledged() : 0;
+  }
+
   /** Whether the member has answered a message that was sent less than {@code nanos} ago. */
   boolean hasAnsweredWithin(long nanos, long now) {
     return confirmedAt != RaftCore.NEVER && now - confirmedAt < nanos;

@@ -56,7 +56,7 @@ public record ReplicaView(ClusterView view, SortedSet<NodeId> unwanted, List<Pee
       if (replica.isEmpty()) {
         forgotten.add(new Peer(process, node.address()));
       } else {
-        nodes.add(under(replica.get(), node));
+        nodes.add(node.seenAs(replica.get(), node.reachable()));
         if (unwanted.contains(process)) {
           unwantedReplicas.add(replica.get());
         }
@@ -96,20 +96,5 @@ public record ReplicaView(ClusterView view, SortedSet<NodeId> unwanted, List<Pee
   public static Optional<NodeId> memberOn(NodeId process, Configuration configuration) {
     return ofProcess(process, configuration, Collections.emptySortedSet())
         .or(() -> named(process.name(), configuration));
-  }
-
-  private static ClusterView.Node under(NodeId id, ClusterView.Node node) {
-    return new ClusterView.Node(
-        id,
-        node.address(),
-        node.http(),
-        node.resp(),
-        node.reachable(),
-        node.leaving(),
-        node.memory(),
-        node.stopping(),
-        node.level(),
-        node.holdsData(),
-        node.commandMemory());
   }
 }

@@ -2,7 +2,6 @@ package dev.memdi.raft.core;
 
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.Message.SaveClaim;
-import dev.memdi.raft.core.log.Member;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,10 +65,7 @@ public record SaveTurns(List<Heard> claims) {
   private List<NodeId> voters(RaftCore core, long now, Predicate<Heard> counts) {
     List<String> nodes =
         claims.stream().filter(counts.and(it -> !isExpired(it, now))).map(Heard::node).toList();
-    return core.configuration().voters().stream()
-        .map(Member::id)
-        .filter(id -> nodes.contains(id.name()))
-        .toList();
+    return core.configuration().voterIds().filter(id -> nodes.contains(id.name())).toList();
   }
 
   private static boolean isExpired(Heard heard, long now) {

@@ -5,7 +5,6 @@ import dev.memdi.raft.core.Effect.SteppedDown.Cause;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Log;
-import dev.memdi.raft.core.log.Member;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -208,8 +207,8 @@ final class StepBuilder {
   /** The voter with the longest log, other than this replica. */
   Optional<NodeId> bestFollower() {
     Role.Leader leader = leader();
-    return configuration().voters().stream()
-        .map(Member::id)
+    return configuration()
+        .voterIds()
         .filter(id -> !id.equals(self) && leader.peers().containsKey(id))
         .max(Comparator.comparingLong(id -> progress(id).match()));
   }

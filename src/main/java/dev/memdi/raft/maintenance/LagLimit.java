@@ -123,7 +123,7 @@ public final class LagLimit {
       lag.roomAt = now;
       lags.put(id, lag);
     }
-    long chunks = progress.mode() instanceof Progress.Mode.Installing it ? it.acknowledged() : 0;
+    long chunks = progress.chunksHeld();
     if (chunks > lag.chunks || progress.match() > lag.match) {
       long gained = Math.max(0, chunks - lag.chunks) * chunkBytes;
       long acknowledged = Math.max(0, bytesAfter.applyAsLong(lag.position + 1) - lacks);

@@ -3,7 +3,6 @@ package dev.memdi.raft.core.campaign;
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.log.Configuration;
-import dev.memdi.raft.core.log.Member;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -58,8 +57,8 @@ public record LeaderWait(long since, Configuration voters, SortedMap<NodeId, Lon
       return "it does not know the other members";
     }
     List<String> silent =
-        voters.voters().stream()
-            .map(Member::id)
+        voters
+            .voterIds()
             .filter(id -> !id.equals(self) && isSilent(id, now, usual))
             .map(NodeId::name)
             .toList();

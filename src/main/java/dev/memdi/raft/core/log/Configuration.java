@@ -10,6 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * The members of a shard, ordered by identity, and the incarnations that an operator has barred
@@ -52,6 +53,10 @@ public record Configuration(List<Member> members, SortedSet<NodeId> barred) {
 
   public List<Member> voters() {
     return members.stream().filter(Member::voter).toList();
+  }
+
+  public Stream<NodeId> voterIds() {
+    return members.stream().filter(Member::voter).map(Member::id);
   }
 
   public int voterCount() {
@@ -100,7 +105,7 @@ public record Configuration(List<Member> members, SortedSet<NodeId> barred) {
   public boolean elects(
       Predicate<NodeId> complete, Predicate<NodeId> supporting, boolean acceptLoss) {
     return majority(complete)
-        || (meetsEveryMajority(complete) && voters().stream().map(Member::id).allMatch(supporting))
+        || (meetsEveryMajority(complete) && voterIds().allMatch(supporting))
         || (acceptLoss
             && !voters().isEmpty()
             && members.stream().map(Member::id).allMatch(supporting));
