@@ -22,7 +22,6 @@ import dev.memdi.routing.ShardSession;
 import dev.memdi.routing.Submission;
 import dev.memdi.store.AnswerBatcher;
 import dev.memdi.store.AnswerDelivery;
-import dev.memdi.store.CommittedEntry;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StoreBounds;
@@ -162,26 +161,11 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
         timers -> Behaviors.setup(context -> new CoordinatorActor(context, timers, home, setup)));
   }
 
-  /** Notifies a coordinator of its shard's locks, and forwards all events to {@code next}. */
-  public static StoreListener listener(ActorRef<Command> coordinator, StoreListener next) {
+  /** Notifies a coordinator of its shard's locks. */
+  public static StoreListener listener(ActorRef<Command> coordinator) {
     return new StoreListener() {
       private boolean notified;
       private long lockProgress;
-
-      @Override
-      public void applying(StateMachine state) {
-        next.applying(state);
-      }
-
-      @Override
-      public void appliedEntry(CommittedEntry entry) {
-        next.appliedEntry(entry);
-      }
-
-      @Override
-      public void answering(StateMachine state) {
-        next.answering(state);
-      }
 
       @Override
       public void applied(long firstIndex, long lastIndex, StateMachine state) {
@@ -190,18 +174,11 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
           lockProgress = state.lockProgress();
           coordinator.tell(new LockProgressed());
         }
-        next.applied(firstIndex, lastIndex, state);
-      }
-
-      @Override
-      public void flushed(StateMachine state) {
-        next.flushed(state);
       }
 
       @Override
       public void installed(StateMachine state) {
         tell(state);
-        next.installed(state);
       }
 
       private void tell(StateMachine state) {

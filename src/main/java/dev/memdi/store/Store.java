@@ -165,7 +165,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
   private final Clock clock;
   private final StoreRules rules;
   private final StoreBounds bounds;
-  private final StoreListener listener;
+  private final StoreListener[] listeners;
   private final PublishedTable publishedTable;
   private final TimerScheduler<Command> timers;
   private final StateMachine state;
@@ -206,7 +206,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
       Optional<LocalSession> session,
       PublishedTable publishedTable,
       IndexHost indexHost,
-      StoreListener listener) {
+      StoreListener... listeners) {
     return Behaviors.setup(context ->
         Behaviors.withTimers(timers ->
             new Store(
@@ -222,7 +222,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
                 session,
                 publishedTable,
                 indexHost,
-                listener)));
+                listeners)));
   }
 
   private Store(
@@ -238,14 +238,14 @@ public final class Store extends AbstractBehavior<Store.Command> {
       Optional<LocalSession> session,
       PublishedTable publishedTable,
       IndexHost indexHost,
-      StoreListener listener) {
+      StoreListener[] listeners) {
     super(context);
     this.timers = timers;
     this.shard = shard;
     this.clock = clock;
     this.rules = rules;
     this.bounds = bounds;
-    this.listener = listener;
+    this.listeners = listeners;
     this.proposer = proposer;
     this.session = session;
     this.publishedTable = publishedTable;
@@ -412,7 +412,9 @@ public final class Store extends AbstractBehavior<Store.Command> {
       case Flushed(Delta delta, Runnable then) -> {
         state.flushed(delta);
         publishedTable.changed(state, bounds);
-        listener.flushed(state);
+        for (StoreListener listener : listeners) {
+          listener.flushed(state);
+        }
         then.run();
       }
       case Run(Runnable task) -> task.run();
@@ -452,7 +454,9 @@ public final class Store extends AbstractBehavior<Store.Command> {
   }
 
   private void apply(List<CommittedEntry> committed) {
-    listener.applying(state);
+    for (StoreListener listener : listeners) {
+      listener.applying(state);
+    }
     state.limitMemory(bounds.commandMemory().getAsLong()); // a resharding's loan lowers it
     evictor.followPolicy();
     long before = state.appliedIndex();
@@ -482,13 +486,18 @@ public final class Store extends AbstractBehavior<Store.Command> {
     state.budget().end();
     answer();
     if (state.appliedIndex() > before) {
-      listener.applied(before + 1, state.appliedIndex(), state);
+      for (StoreListener listener : listeners) {
+        listener.applied(before + 1, state.appliedIndex(), state);
+      }
       wakeWatches();
     }
   }
 
   private void answer() {
-    listener.answering(state); // quotas must count the entries before their index is published
+    // Quotas must count the entries before their index is published.
+    for (StoreListener listener : listeners) {
+      listener.answering(state);
+    }
     if (rules.showsEveryChange()) {
       publishedTable.changed(state, bounds); // before any answer is sent
     }
@@ -507,7 +516,9 @@ public final class Store extends AbstractBehavior<Store.Command> {
       state.skipTo(entry.lastIndex());
     }
     answers.end(proposer);
-    listener.appliedEntry(entry);
+    for (StoreListener listener : listeners) {
+      listener.appliedEntry(entry);
+    }
   }
 
   private void applied(long before) {
@@ -527,7 +538,9 @@ public final class Store extends AbstractBehavior<Store.Command> {
     if (state.install(snapshot)) {
       indexes.replaced();
       publishedTable.changed(state, bounds);
-      listener.installed(state);
+      for (StoreListener listener : listeners) {
+        listener.installed(state);
+      }
       wakeWatches();
       changed();
     }

@@ -43,7 +43,6 @@ import dev.memdi.store.StateMachines;
 import dev.memdi.store.StoreListener;
 import dev.memdi.store.StoreRules;
 import dev.memdi.store.capacity.DataMemory;
-import dev.memdi.store.capacity.KeyspaceUse;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.TransactionCodec;
@@ -538,7 +537,7 @@ class StatusBoardTest {
     BurstEncoder writes = new BurstEncoder(1);
     writes.add(1, Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[1000])));
     state.apply(1, 1_000, List.of(writes.build(1)), StateMachines.NOBODY);
-    StoreListener listener = KeyspaceUse.unlimited().listener(1, board.storeListener(1));
+    StoreListener listener = board.storeListener(1);
     listener.answering(state);
     assertThat(memory.used()).isGreaterThan(1000);
 

@@ -144,7 +144,8 @@ final class TestStore {
                 session,
                 publishedTable,
                 indexHost.apply(clock),
-                use.listener(TestShard.SHARD, listener)));
+                use.listener(TestShard.SHARD),
+                listener));
   }
 
   private void propose(Burst burst) {

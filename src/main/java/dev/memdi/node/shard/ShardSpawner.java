@@ -394,7 +394,6 @@ public final class ShardSpawner {
     return (shard, proposer, publishedTable) -> {
       publishedTable.countLookupsIn(NodeStatistics.of(context.getSystem())::lookedUp);
       StoreListener board = parts.storeListeners().apply(shard);
-      StoreListener counting = use.listener(shard, board);
       return Store.create(
           shard,
           parts.clock(),
@@ -406,7 +405,9 @@ public final class ShardSpawner {
           session,
           publishedTable,
           indexes.host(keyspace, shard, engine.isPresent(), board),
-          coordinator.map(actor -> CoordinatorActor.listener(actor, counting)).orElse(counting));
+          coordinator.map(CoordinatorActor::listener).orElse(new StoreListener() {}),
+          use.listener(shard),
+          board);
     };
   }
 }

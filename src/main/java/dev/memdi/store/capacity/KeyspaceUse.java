@@ -2,7 +2,6 @@ package dev.memdi.store.capacity;
 
 import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Quota;
-import dev.memdi.store.CommittedEntry;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StoreListener;
 import java.util.Map;
@@ -146,26 +145,15 @@ public final class KeyspaceUse {
     keys.addAndGet(now.keys - before.keys);
   }
 
-  /** Counts what a replica on this node holds, and passes everything on to {@code next}. */
-  public StoreListener listener(int shard, StoreListener next) {
+  /** Counts what a replica on this node holds. */
+  public StoreListener listener(int shard) {
     return new StoreListener() {
       private long counted;
-
-      @Override
-      public void applying(StateMachine state) {
-        next.applying(state);
-      }
-
-      @Override
-      public void appliedEntry(CommittedEntry entry) {
-        next.appliedEntry(entry);
-      }
 
       // On another event loop, a requester's next write may arrive before applied runs.
       @Override
       public void answering(StateMachine state) {
         holds(shard, state);
-        next.answering(state);
       }
 
       @Override
@@ -174,18 +162,11 @@ public final class KeyspaceUse {
           evicted.addAndGet(state.evictedKeys() - counted);
           counted = state.evictedKeys();
         }
-        next.applied(firstIndex, lastIndex, state);
-      }
-
-      @Override
-      public void flushed(StateMachine state) {
-        next.flushed(state);
       }
 
       @Override
       public void installed(StateMachine state) {
         holds(shard, state);
-        next.installed(state);
       }
     };
   }
