@@ -199,12 +199,6 @@ public final class Cell {
         cell, keyAt(cell), valueAt(cell), other, keyAt(other), valueAt(other));
   }
 
-  static boolean hasKey(byte[] cell, byte[] key) {
-    int at = keyAt(cell);
-    return keyLength(cell) == key.length
-        && Arrays.equals(cell, at, at + key.length, key, 0, key.length);
-  }
-
   static boolean startsWith(byte[] cell, byte[] prefix) {
     return keyLength(cell) >= prefix.length
         && KeyOrder.common(cell, keyAt(cell), prefix, 0, prefix.length) == prefix.length;

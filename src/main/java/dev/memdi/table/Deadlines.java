@@ -41,7 +41,7 @@ public abstract class Deadlines {
 
     @Override
     protected void scan(BPlusTree.Visitor visitor) {
-      tree.scan(FIRST, true, visitor);
+      tree.scan(FIRST, null, visitor);
     }
 
     @Override

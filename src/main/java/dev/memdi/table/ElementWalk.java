@@ -57,7 +57,7 @@ final class ElementWalk implements BPlusTree.Visitor {
     } else if (backward) {
       return node.scanBackward(start, this);
     }
-    return start == null ? node.scan(this) : node.scan(start, true, this);
+    return start == null ? node.scan(this) : node.scan(start, this);
   }
 
   /** Copies a part of the next key to its place. */

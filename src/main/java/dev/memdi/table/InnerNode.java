@@ -200,9 +200,9 @@ final class InnerNode extends CellNode {
   }
 
   @Override
-  boolean scan(byte[] from, boolean inclusive, BPlusTree.Visitor visitor) {
+  boolean scan(byte[] from, BPlusTree.Visitor visitor) {
     int at = childOf(from);
-    return child(at).scan(from, inclusive, visitor) && scanFrom(at + 1, visitor);
+    return child(at).scan(from, visitor) && scanFrom(at + 1, visitor);
   }
 
   @Override

@@ -90,10 +90,8 @@ final class LeafNode extends CellNode {
   }
 
   @Override
-  boolean scan(byte[] from, boolean inclusive, BPlusTree.Visitor visitor) {
-    int at = below(from);
-    boolean skip = !inclusive && at < size && Cell.hasKey(cells[at], from);
-    return scanFrom(skip ? at + 1 : at, visitor);
+  boolean scan(byte[] from, BPlusTree.Visitor visitor) {
+    return scanFrom(below(from), visitor);
   }
 
   @Override

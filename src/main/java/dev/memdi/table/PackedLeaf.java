@@ -527,10 +527,8 @@ final class PackedLeaf extends TreeNode {
   }
 
   @Override
-  boolean scan(byte[] from, boolean inclusive, BPlusTree.Visitor visitor) {
-    long found = search(from);
-    int at = (int) found;
-    return scan(found < 0 && !inclusive ? next(at, header(at)) : at, size, from, visitor);
+  boolean scan(byte[] from, BPlusTree.Visitor visitor) {
+    return scan((int) search(from), size, from, visitor);
   }
 
   @Override

@@ -35,11 +35,6 @@ public abstract sealed class RankedCells implements OrderedCells permits BPlusTr
     return root().weightBetween(prefix, OrderedCells.behind(prefix));
   }
 
-  /** Visits the entries from {@code from} on, until the visitor stops. */
-  public void scan(byte[] from, boolean inclusive, BPlusTree.Visitor visitor) {
-    root().scan(from, inclusive, visitor);
-  }
-
   /** Visits the entries from the one with that rank on. */
   public void scan(long rank, BPlusTree.Visitor visitor) {
     root().scan(rank, visitor);
@@ -47,7 +42,7 @@ public abstract sealed class RankedCells implements OrderedCells permits BPlusTr
 
   @Override
   public void scan(byte[] from, byte @Nullable [] to, BPlusTree.Visitor visitor) {
-    root().scan(from, true, before(to, visitor));
+    root().scan(from, before(to, visitor));
   }
 
   @Override

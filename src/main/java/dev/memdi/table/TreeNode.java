@@ -42,7 +42,7 @@ abstract sealed class TreeNode permits CellNode, PackedLeaf {
   abstract boolean scan(BPlusTree.Visitor visitor);
 
   /** Like {@link #scan(BPlusTree.Visitor)}, starting at {@code from}. */
-  abstract boolean scan(byte[] from, boolean inclusive, BPlusTree.Visitor visitor);
+  abstract boolean scan(byte[] from, BPlusTree.Visitor visitor);
 
   /** Like {@link #scan(BPlusTree.Visitor)}, starting at the key with that rank. */
   abstract boolean scan(long rank, BPlusTree.Visitor visitor);

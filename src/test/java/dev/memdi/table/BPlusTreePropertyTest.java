@@ -166,19 +166,9 @@ class BPlusTreePropertyTest {
       assertThat(tree.totalWeight(prefix.array())).isEqualTo(weight(within.toList()));
     }
     assertThat(tree.rank(from.array())).isEqualTo(model.headMap(from).size());
-    for (boolean inclusive : new boolean[] {true, false}) {
-      List<StoredValue> found = new ArrayList<>();
-      tree.scan(
-          from.array(),
-          inclusive,
-          stored -> {
-            found.add(stored);
-            return found.size() < 200;
-          });
-      List<StoredValue> expected =
-          model.tailMap(from, inclusive).values().stream().limit(200).toList();
-      assertThat(found).isEqualTo(expected);
-    }
+    List<StoredValue> found = new ArrayList<>();
+    tree.scan(from.array(), null, stored -> found.add(stored) && found.size() < 200);
+    assertThat(found).isEqualTo(model.tailMap(from, true).values().stream().limit(200).toList());
   }
 
   private static void checkView(
@@ -205,17 +195,14 @@ class BPlusTreePropertyTest {
 
   private static void checkScans(
       BPlusTree.View view, List<Map.Entry<Bytes, StoredValue>> contents, Bytes from) {
-    for (boolean inclusive : new boolean[] {true, false}) {
-      List<StoredValue> found = new ArrayList<>();
-      view.scan(from.array(), inclusive, found::add);
-      int least = inclusive ? 0 : 1;
-      assertThat(found)
-          .isEqualTo(
-              contents.stream()
-                  .filter(entry -> Integer.signum(entry.getKey().compareTo(from)) >= least)
-                  .map(Map.Entry::getValue)
-                  .toList());
-    }
+    List<StoredValue> found = new ArrayList<>();
+    view.scan(from.array(), null, found::add);
+    assertThat(found)
+        .isEqualTo(
+            contents.stream()
+                .filter(entry -> entry.getKey().compareTo(from) >= 0)
+                .map(Map.Entry::getValue)
+                .toList());
   }
 
   private static long weight(List<Map.Entry<Bytes, StoredValue>> entries) {

@@ -167,8 +167,8 @@ class PackedTreePropertyTest {
       Bytes prefix = Bytes.copyOf(from.array(), 0, Math.min(from.length(), random.nextInt(10)));
       same(view.count(prefix.array()), countOf(prefix, model));
       List<StoredValue> next = new ArrayList<>();
-      view.scan(from.array(), false, stored -> next.add(stored) && next.size() < 3);
-      same(next, model.tailMap(from, false).values().stream().limit(3).toList());
+      view.scan(from.array(), null, stored -> next.add(stored) && next.size() < 3);
+      same(next, model.tailMap(from, true).values().stream().limit(3).toList());
     }
   }
 

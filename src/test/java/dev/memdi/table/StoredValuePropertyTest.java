@@ -42,7 +42,6 @@ class StoredValuePropertyTest {
 
     assertThat(Integer.signum(Cell.compare(stored.cell(), other)))
         .isEqualTo(Integer.signum(Bytes.wrap(key).compareTo(wrapped)));
-    assertThat(Cell.hasKey(stored.cell(), other)).isEqualTo(Bytes.wrap(key).equals(wrapped));
     assertThat(stored.startsWith(wrapped)).isEqualTo(Bytes.wrap(key).startsWith(wrapped));
     int common = Cell.common(stored.cell(), stored(other, !hasDeadline).cell());
     assertThat(Bytes.wrap(key).startsWith(start(other, common))).isTrue();

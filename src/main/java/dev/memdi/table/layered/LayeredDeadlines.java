@@ -52,7 +52,7 @@ public final class LayeredDeadlines extends Deadlines {
       load();
     }
     boolean[] continues = {true};
-    earliest.scan(FIRST, true, row -> continues[0] = visitor.visit(row));
+    earliest.scan(FIRST, null, row -> continues[0] = visitor.visit(row));
     if (continues[0]) {
       rows.scan(bound, END, visitor);
     }
