@@ -1,4 +1,4 @@
-/** What the actors and the Pekko extensions of a node have in common. */
+/** What the actors of a node have in common. */
 @NullMarked
 package dev.memdi.cluster.actor;
 

@@ -4,22 +4,20 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
-import dev.memdi.cluster.actor.Extensions;
 import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.command.scan.CursorNumbers;
 import dev.memdi.command.scan.Cursors;
+import dev.memdi.config.PerSystem;
 import java.util.List;
 import java.util.TreeSet;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Extension;
-import org.apache.pekko.actor.typed.ExtensionId;
 
 /**
  * The scan cursors of a node's connections and scripts. Cursors are replicated to every node, so a
  * script needs no remote lookup, and a cursor survives the failure of its node.
  */
-public record NodeCursors(Cursors cursors) implements Extension {
+public final class NodeCursors {
   /** Holds about 30,000 cursors with short names. */
   private static final int BYTES = 4 << 20;
 
@@ -27,11 +25,12 @@ public record NodeCursors(Cursors cursors) implements Extension {
   private static final List<Cursors.Cache> CACHES =
       List.of(Cursors.Cache.KEYS, Cursors.Cache.ELEMENTS, Cursors.Cache.USED);
 
-  private static final ExtensionId<NodeCursors> ID =
-      Extensions.id(_ -> new NodeCursors(new Cursors(BYTES)));
+  private static final PerSystem<Cursors> INSTANCE = new PerSystem<>(_ -> new Cursors(BYTES));
+
+  private NodeCursors() {}
 
   public static Cursors of(ActorSystem<?> system) {
-    return ID.apply(system).cursors();
+    return INSTANCE.of(system);
   }
 
   /** Sends each change of the cursors to the other nodes, and takes theirs. */
