@@ -5,6 +5,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
+import dev.memdi.api.jdk.Words;
 import dev.memdi.config.ClusterSettings;
 import java.util.List;
 import java.util.Optional;
@@ -246,8 +247,8 @@ public final class Readiness {
     int missing =
         settings.expect() - Math.max(isWithoutData ? 0 : 1, view.holders().nodes().size());
     if (missing > 0 && !initialised) {
-      return "waiting for %d more node%s (expect=%d)"
-          .formatted(missing, missing == 1 ? "" : "s", settings.expect());
+      return "waiting for %s (expect=%d)"
+          .formatted(Words.counted(missing, "more node"), settings.expect());
     }
     if (board.hasJustRecovered(replica.shard())) {
       return noLeader(replica);

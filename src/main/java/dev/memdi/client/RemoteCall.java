@@ -119,10 +119,7 @@ final class RemoteCall {
   private void answered(Outcome ofAttempt) {
     Outcome got = ofAttempt;
     if (got instanceof Outcome.Done(Result.Many(var only), var assurance)) {
-      got =
-          only.getFirst() instanceof Result.Failed(Refusal why)
-              ? new Outcome.Refused(why)
-              : new Outcome.Done(only.getFirst(), assurance);
+      got = Outcome.of(only.getFirst(), assurance);
     }
     if (got instanceof Outcome.Done(Result.Replied(ReplyValue.Blocked now), var assurance)) {
       boolean isFirst;

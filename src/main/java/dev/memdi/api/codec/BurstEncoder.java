@@ -237,11 +237,7 @@ public final class BurstEncoder {
     ByteWriter out = new ByteWriter(256);
     out.putByte(VERSION);
     out.putByte(EVICT);
-    out.putVarint(revisions.size());
-    revisions.forEach((key, revision) -> {
-      out.putKey(key);
-      out.putVarint(revision);
-    });
+    out.putMap(revisions, out::putKey, out::putVarint);
     return new Burst(1, out.toBytes());
   }
 

@@ -71,10 +71,8 @@ final class ReadCodec {
         out.putByte(ELEMENTS);
         putElements(elements, out);
       }
-      case ReadEach(List<Operation.Read> reads) -> {
-        out.putByte(READ_EACH);
-        out.putList(reads, each -> write(each, out));
-      }
+      case ReadEach(List<Operation.Read> reads) ->
+          out.tag(READ_EACH).putList(reads, each -> write(each, out));
     }
   }
 

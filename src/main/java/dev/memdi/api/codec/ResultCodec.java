@@ -86,10 +86,7 @@ public final class ResultCodec {
       case Result.Page(List<Result.Entry> entries, boolean more) -> {
         out.putByte(PAGE);
         out.putBoolean(more);
-        out.putVarint(entries.size());
-        for (Result.Entry entry : entries) {
-          putEntry(entry, out);
-        }
+        out.putList(entries, entry -> putEntry(entry, out));
       }
       case Result.Elements(List<Element> elements, boolean more) -> {
         out.putByte(ELEMENTS);
@@ -99,10 +96,7 @@ public final class ResultCodec {
       case Result.Counted(long keys) -> out.tag(COUNTED).putVarint(keys);
       case Result.Versions(List<Result.Found> versions, Context context) -> {
         out.putByte(VERSIONS);
-        out.putVarint(versions.size());
-        for (Result.Found version : versions) {
-          write(version, out, depth - 1);
-        }
+        out.putList(versions, version -> write(version, out, depth - 1));
         out.putBytes(context.bytes());
       }
       case Result.Replied(ReplyValue value) -> {

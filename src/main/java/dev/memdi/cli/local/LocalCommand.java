@@ -2,6 +2,7 @@ package dev.memdi.cli.local;
 
 import dev.memdi.access.Secrets;
 import dev.memdi.api.Durability;
+import dev.memdi.api.jdk.Words;
 import dev.memdi.cli.client.Subcommand;
 import dev.memdi.cli.server.ConfigFile;
 import dev.memdi.cli.server.NodeOptions;
@@ -223,9 +224,7 @@ public final class LocalCommand extends Subcommand {
     require(nodes >= 1, "--nodes " + nodes + ": must be at least 1");
     if (inMemory && durability.filter(chosen -> chosen != Durability.MEMORY).isPresent()) {
       throw usageError(
-          "--in-memory and --durability "
-              + NodeOptions.DurabilityWord.of(durability.get())
-              + ": choose one");
+          "--in-memory and --durability " + Words.of(durability.get()) + ": choose one");
     }
     Map<String, Integer> bases = new LinkedHashMap<>();
     bases.put("--base-http-port", baseHttpPort);
@@ -311,8 +310,7 @@ public final class LocalCommand extends Subcommand {
     boolean onDisk = !inMemory && durability.filter(Durability.MEMORY::equals).isEmpty();
     if (onDisk) {
       options.addAll(List.of("--data", data.resolve(name).toString()));
-      durability.ifPresent(
-          chosen -> options.addAll(List.of("--durability", NodeOptions.DurabilityWord.of(chosen))));
+      durability.ifPresent(chosen -> options.addAll(List.of("--durability", Words.of(chosen))));
     } else {
       options.addAll(List.of("--durability", "memory"));
     }

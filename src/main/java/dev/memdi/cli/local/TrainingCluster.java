@@ -3,6 +3,7 @@ package dev.memdi.cli.local;
 import com.typesafe.config.Config;
 import dev.memdi.api.Durability;
 import dev.memdi.api.jdk.Directories;
+import dev.memdi.api.jdk.Words;
 import dev.memdi.cli.client.ClusterTls;
 import dev.memdi.cli.server.NodeOptions;
 import java.io.IOException;
@@ -140,7 +141,7 @@ public final class TrainingCluster {
         .with("memdi.cluster.shards", loadsAllClasses ? "auto" : SHARDS, ORIGIN)
         .with("memdi.cluster.port", cluster.get(node), ORIGIN)
         .with("memdi.cluster.seeds", cluster.stream().map(p -> "127.0.0.1:" + p).toList(), ORIGIN)
-        .with("memdi.cluster.durability", NodeOptions.DurabilityWord.of(durability), ORIGIN)
+        .with("memdi.cluster.durability", Words.of(durability), ORIGIN)
         .readOverDefaults();
   }
 

@@ -2,6 +2,7 @@ package dev.memdi.cli.server;
 
 import com.typesafe.config.Config;
 import dev.memdi.api.Durability;
+import dev.memdi.api.jdk.Words;
 import dev.memdi.cli.client.Subcommand;
 import dev.memdi.config.InvalidConfigException;
 import dev.memdi.config.Settings;
@@ -262,8 +263,7 @@ public final class NodeCommand extends Subcommand {
         path -> flags.with("memdi.cluster.secret-file", path.toString(), "--secret-file"));
     dns.ifPresent(name -> flags.with("memdi.cluster.dns", name, "--dns"));
     data.ifPresent(directory -> flags.with(DATA, directory.toString(), "--data"));
-    durability.ifPresent(
-        chosen -> flags.with(DURABILITY, NodeOptions.DurabilityWord.of(chosen), "--durability"));
+    durability.ifPresent(chosen -> flags.with(DURABILITY, Words.of(chosen), "--durability"));
     engine.ifPresent(name -> flags.with("memdi.cluster.engine", name, "--engine"));
     redeliver.ifPresent(
         on -> flags.with("memdi.cluster.redeliver", on, on ? "--redeliver" : "--no-redeliver"));

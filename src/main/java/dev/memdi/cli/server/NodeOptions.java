@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValueFactory;
 import dev.memdi.api.Durability;
+import dev.memdi.api.jdk.Words;
 import dev.memdi.config.MisplacedKeys;
 import java.util.List;
 import java.util.Locale;
@@ -132,16 +133,12 @@ public final class NodeOptions {
   public static final class DurabilityWord implements ITypeConverter<Durability> {
     @Override
     public Durability convert(String word) {
-      List<String> words = Stream.of(Durability.values()).map(DurabilityWord::of).toList();
+      List<String> words = Stream.of(Durability.values()).map(Words::of).toList();
       if (!words.contains(word)) {
         throw new TypeConversionException(
             "'%s' is not %s".formatted(word, String.join(" or ", words)));
       }
       return Durability.valueOf(word.toUpperCase(Locale.ROOT));
-    }
-
-    public static String of(Durability durability) {
-      return durability.name().toLowerCase(Locale.ROOT);
     }
   }
 }

@@ -264,11 +264,7 @@ public final class TransactionCodec {
   }
 
   private static Map<Key, Long> takeChecks(ByteReader in) {
-    Map<Key, Long> checks = new LinkedHashMap<>();
-    for (int left = in.takeCount("checks"); left > 0; left--) {
-      checks.put(in.takeKey(), in.takeVarint());
-    }
-    return checks;
+    return in.takeMap("checks", new LinkedHashMap<>(), in::takeKey, in::takeVarint);
   }
 
   private static void putDecision(CommitDecision decision, ByteWriter out) {
@@ -287,11 +283,7 @@ public final class TransactionCodec {
   }
 
   private static SortedMap<Integer, Bytes> takeEffects(ByteReader in) {
-    SortedMap<Integer, Bytes> effects = new TreeMap<>();
-    for (int left = in.takeCount("shards"); left > 0; left--) {
-      effects.put(in.takeShard(), in.takeBytes());
-    }
-    return effects;
+    return in.takeMap("shards", new TreeMap<>(), in::takeShard, in::takeBytes);
   }
 
   private static void putAnswers(List<BatchAnswer> answers, ByteWriter out) {

@@ -22,6 +22,7 @@ import dev.memdi.api.Quota;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.api.admin.ReshardingStatus;
 import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.jdk.Words;
 import dev.memdi.config.InvalidConfigException;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.http.route.Rejection;
@@ -159,7 +160,7 @@ public final class KeyspaceRoutes {
 
   private static String stateOf(RequestContext context, Freeze.State state) {
     String open = context.backend().settings().isStandby() ? "standby" : "";
-    return state == Freeze.State.OPEN ? open : RequestContext.word(state).replace('_', '-');
+    return state == Freeze.State.OPEN ? open : Words.of(state).replace('_', '-');
   }
 
   /** Each of the two steps may be retried, so a client that retries the request completes it. */
@@ -170,7 +171,7 @@ public final class KeyspaceRoutes {
             .map(_ ->
                 new AdminCommand.ChangeSetting(
                     LiveSettings.redeliverKey(context.path().text()),
-                    Optional.of(RequestContext.word(context.choice(REDELIVER, Switch.OFF)))));
+                    Optional.of(Words.of(context.choice(REDELIVER, Switch.OFF)))));
     CompletionStage<HttpResponse> created = AdminRoute.respond(context, KeyspaceRoutes::create);
     return setting.isEmpty()
         ? created
@@ -265,7 +266,7 @@ public final class KeyspaceRoutes {
     var routers = context.node().routers();
     Durability usual =
         routers.named(name(context)).orElseGet(routers::byDefault).keyspace().durability();
-    given.put("durability", RequestContext.word(durabilityOr(usual, context)));
+    given.put("durability", Words.of(durabilityOr(usual, context)));
     for (String setting : SETTINGS) {
       context.text(setting).ifPresent(value -> given.put(setting, value));
     }
@@ -303,7 +304,7 @@ public final class KeyspaceRoutes {
     if (!durability.gives(ack)) {
       throw Rejection.invalid(
           "ack: '%s' needs durability=sync, and the keyspace would have '%s'"
-              .formatted(RequestContext.word(ack), RequestContext.word(durability)));
+              .formatted(Words.of(ack), Words.of(durability)));
     }
     return new Keyspace(
         name,
@@ -337,7 +338,7 @@ public final class KeyspaceRoutes {
   }
 
   private static String needsLeaderless(String parameter, Enum<?> value) {
-    return "%s: '%s' needs mode=leaderless".formatted(parameter, RequestContext.word(value));
+    return "%s: '%s' needs mode=leaderless".formatted(parameter, Words.of(value));
   }
 
   /** Limits that are not given are none. */

@@ -1,5 +1,6 @@
 package dev.memdi.edge.http.route;
 
+import dev.memdi.api.jdk.Words;
 import java.util.Locale;
 
 /** The types of problems. Their names are part of the interface, so they must not change. */
@@ -57,7 +58,7 @@ public enum ProblemType {
   }
 
   String outcome() {
-    return RequestContext.word(outcome);
+    return Words.of(outcome);
   }
 
   String title() {

@@ -17,6 +17,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
+import dev.memdi.api.jdk.Words;
 import dev.memdi.config.Durations;
 import dev.memdi.config.Limits;
 import dev.memdi.config.RequestDefaults;
@@ -34,7 +35,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -308,18 +308,14 @@ public record RequestContext(
     if (given.isEmpty()) {
       return standard;
     }
-    E[] all = standard.getDeclaringClass().getEnumConstants();
-    for (E constant : all) {
-      if (word(constant).equals(given.get())) {
-        return constant;
-      }
+    Class<E> type = standard.getDeclaringClass();
+    Optional<E> named = Words.parse(type, given.get());
+    if (named.isPresent()) {
+      return named.get();
     }
-    String words = Stream.of(all).map(RequestContext::word).collect(Collectors.joining(", "));
+    String words =
+        Stream.of(type.getEnumConstants()).map(Words::of).collect(Collectors.joining(", "));
     throw Rejection.invalid("%s: '%s' is not one of %s".formatted(parameter, given.get(), words));
-  }
-
-  public static String word(Enum<?> constant) {
-    return constant.name().toLowerCase(Locale.ROOT);
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
+import dev.memdi.api.jdk.Words;
 import java.util.List;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -67,12 +68,12 @@ public final class Responses {
   public static List<HttpHeader> assurance(Assurance assurance) {
     return switch (assurance) {
       case Assurance.Acknowledged a ->
-          List.of(RawHeader.create("Memdi-Ack", RequestContext.word(a.reached())));
+          List.of(RawHeader.create("Memdi-Ack", Words.of(a.reached())));
       case Assurance.Linearizable _ -> List.of();
       case Assurance.Stale s when s.equals(Assurance.Stale.WITHOUT_LEADER) -> List.of();
       case Assurance.Replicas(int asked, int all) -> List.of(copies(asked, all));
       case Assurance.Copies(Ack reached, int have, int all) ->
-          List.of(RawHeader.create("Memdi-Ack", RequestContext.word(reached)), copies(have, all));
+          List.of(RawHeader.create("Memdi-Ack", Words.of(reached)), copies(have, all));
       case Assurance.Stale s ->
           List.of(
               RawHeader.create("Memdi-Staleness-Millis", Long.toString(s.staleness().toMillis())));

@@ -62,8 +62,7 @@ public final class Redirects implements Peers.Service {
     for (ReplyValue message : messages) { // no names stand for all keys
       List<ReplyValue> names =
           message instanceof ReplyValue.Aggregate(_, var some) ? some : List.of();
-      out.putVarint(names.size());
-      names.forEach(name -> out.putBytes(((ReplyValue.Bulk) name).bytes()));
+      out.putList(names, name -> out.putBytes(((ReplyValue.Bulk) name).bytes()));
     }
     PeerNote note =
         new PeerNote(Topic.TRACKING, INVALIDATE, target.id, userOf(client), out.toBytes());
