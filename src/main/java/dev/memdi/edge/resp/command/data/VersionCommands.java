@@ -54,9 +54,7 @@ public final class VersionCommands {
     if (call.size() == 4) {
       return Expiry.NEVER;
     }
-    if (call.size() != 6) {
-      throw CommandException.syntax();
-    }
+    call.in().expectEnd(6);
     Ttl ttl =
         switch (call.option(4)) {
           case "EX" -> TtlUnit.SECONDS.fromNow(call.in(), 5);

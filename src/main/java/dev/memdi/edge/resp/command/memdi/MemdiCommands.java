@@ -35,6 +35,7 @@ import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.statistics.NodeStatistics.Protocol;
 import dev.memdi.statistics.RequestTally;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -66,9 +67,7 @@ public final class MemdiCommands {
   }
 
   private static Plan hello(Call call) {
-    if (call.size() > 4) {
-      throw CommandException.syntax();
-    }
+    call.in().expectEnd(4);
     if (call.integer(2) < ClusterMap.OLDEST_VERSION) {
       throw new CommandException(
           "ERR this client is too old for this node: use the Java client 0.6.0 or later");
@@ -213,12 +212,9 @@ public final class MemdiCommands {
     if (arguments.size() == 1) {
       return arguments.getFirst();
     }
-    byte[] all = new byte[arguments.stream().mapToInt(Bytes::length).reduce(0, Math::addExact)];
-    int at = 0;
-    for (Bytes argument : arguments) {
-      System.arraycopy(argument.array(), 0, all, at, argument.length());
-      at += argument.length();
-    }
-    return Bytes.wrap(all);
+    int length = arguments.stream().mapToInt(Bytes::length).reduce(0, Math::addExact);
+    ByteBuffer all = ByteBuffer.allocate(length);
+    arguments.forEach(argument -> all.put(argument.array()));
+    return Bytes.wrap(all.array());
   }
 }

@@ -3,6 +3,7 @@ package dev.memdi.edge.resp.command.server;
 import static dev.memdi.edge.resp.command.CommandRow.help;
 import static dev.memdi.edge.resp.command.CommandRow.parent;
 import static dev.memdi.edge.resp.command.CommandRow.server;
+import static dev.memdi.edge.resp.plan.Errors.refuseIf;
 
 import dev.memdi.access.Access;
 import dev.memdi.access.AuditLog;
@@ -15,6 +16,7 @@ import dev.memdi.access.UserRules;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.api.admin.AdminCommand.ChangeUser;
+import dev.memdi.api.jdk.Futures;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
 import dev.memdi.config.AccessSettings;
@@ -40,7 +42,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -112,9 +113,7 @@ public final class AclCommands {
   private static Plan deleteUsers(Call call) {
     Access access = call.backend().access();
     List<String> names = IntStream.range(2, call.size()).mapToObj(call::text).distinct().toList();
-    if (names.contains(UserRules.DEFAULT)) {
-      throw new CommandException("ERR The 'default' user cannot be removed");
-    }
+    refuseIf(names.contains(UserRules.DEFAULT), "The 'default' user cannot be removed");
     if (names.size() > UserRules.MAX_USERS) {
       throw CommandException.own("name at most " + UserRules.MAX_USERS + " users");
     }
@@ -129,24 +128,20 @@ public final class AclCommands {
   }
 
   private static void delete(Call call, List<String> names, Consumer<Reply> whenDone) {
-    CompletableFuture<Reply> sum = CompletableFuture.completedFuture(Reply.OK);
-    AtomicInteger deleted = new AtomicInteger();
-    for (String name : names) {
-      CompletableFuture<Verdict> verdict = new CompletableFuture<>();
-      new ClusterChange(call, new AdminCommand.RemoveUser(name)).run(verdict::complete);
-      sum =
-          sum.thenCombine(
-              verdict,
-              (before, now) -> {
-                deleted.addAndGet(now instanceof Verdict.Accepted ? 1 : 0);
-                return now instanceof Verdict.Impossible(String why)
-                    ? Reply.error(CommandException.own("Error in ACL DELUSER: " + why).line())
-                    : before;
-              });
+    Stream<CompletableFuture<Verdict>> verdicts =
+        names.stream()
+            .map(name ->
+                Futures.of(new ClusterChange(call, new AdminCommand.RemoveUser(name))::run));
+    var _ = Futures.all(verdicts).thenApply(AclCommands::deleted).thenAccept(whenDone);
+  }
+
+  private static Reply deleted(List<Verdict> verdicts) {
+    for (Verdict verdict : verdicts.reversed()) {
+      if (verdict instanceof Verdict.Impossible(String why)) {
+        return Reply.error(CommandException.own("Error in ACL DELUSER: " + why).line());
+      }
     }
-    var _ =
-        sum.thenAccept(reply ->
-            whenDone.accept(reply.equals(Reply.OK) ? Reply.integer(deleted.get()) : reply));
+    return Reply.integer(verdicts.stream().filter(Verdict.Accepted.class::isInstance).count());
   }
 
   /** All users by name, and the anonymous user unless there is one named {@code default}. */

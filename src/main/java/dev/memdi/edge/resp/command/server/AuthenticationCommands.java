@@ -11,7 +11,6 @@ import dev.memdi.access.User;
 import dev.memdi.access.UserRules;
 import dev.memdi.api.Bytes;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.Numbers;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
@@ -37,9 +36,7 @@ public final class AuthenticationCommands {
   }
 
   private static Plan auth(Call call) {
-    if (call.size() > 3) {
-      throw CommandException.syntax();
-    }
+    call.in().expectEnd(3);
     String user = call.size() == 2 ? DEFAULT : call.text(1);
     return authenticate(call, user, call.argument(call.size() - 1), new Plan.Now(() -> Reply.OK));
   }
@@ -129,7 +126,7 @@ public final class AuthenticationCommands {
   }
 
   private static Plan hello(Call call) {
-    int version = call.size() > 1 ? version(call.argument(1)) : call.client().version();
+    int version = call.size() > 1 ? version(call) : call.client().version();
     int name = 0; // its position
     int secret = 0; // its position
     int at = 2;
@@ -160,11 +157,9 @@ public final class AuthenticationCommands {
         : authenticate(call, call.text(secret - 1), call.argument(secret), reply);
   }
 
-  private static int version(Bytes argument) {
-    long version =
-        Numbers.integer(argument)
-            .orElseThrow(() ->
-                new CommandException("ERR Protocol version is not an integer or out of range"));
+  private static int version(Call call) {
+    String error = "ERR Protocol version is not an integer or out of range";
+    long version = call.in().integer(1, Long.MIN_VALUE, Long.MAX_VALUE, error);
     if (version != 2 && version != 3) {
       throw new CommandException("NOPROTO unsupported protocol version");
     }

@@ -3,6 +3,7 @@ package dev.memdi.edge.resp.command.server;
 import static dev.memdi.edge.resp.command.CommandRow.help;
 import static dev.memdi.edge.resp.command.CommandRow.parent;
 import static dev.memdi.edge.resp.command.CommandRow.server;
+import static dev.memdi.edge.resp.plan.Errors.refuseIf;
 
 import dev.memdi.access.Need;
 import dev.memdi.api.Ack;
@@ -76,9 +77,8 @@ public final class ClientCommands {
       throw CommandException.badSubcommand(call.in());
     }
     String mode = call.size() == 4 ? call.option(3) : "ALL";
-    if (!mode.equals("ALL") && !mode.equals("WRITE")) {
-      throw new CommandException("ERR CLIENT PAUSE mode must be WRITE or ALL");
-    }
+    refuseIf(
+        !mode.equals("ALL") && !mode.equals("WRITE"), "CLIENT PAUSE mode must be WRITE or ALL");
     long millis = call.in().timeoutInMillis(2);
     if (call.router().keyspace().isLeaderless()) {
       throw new CommandException(Refusal.Invalid.needsLeader("CLIENT PAUSE"));
@@ -101,9 +101,7 @@ public final class ClientCommands {
   }
 
   private static Plan unblock(Call call) {
-    if (call.size() > 4) {
-      throw CommandException.syntax();
-    }
+    call.in().expectEnd(4);
     var _ = endOfWait(call.words());
     var _ = call.integer(2);
     return ClusterClients.plan(
@@ -175,12 +173,7 @@ public final class ClientCommands {
   }
 
   private static Plan onOrOff(Call call, ClientFlag flag) {
-    boolean on =
-        switch (call.option(2)) {
-          case "ON" -> true;
-          case "OFF" -> false;
-          default -> throw CommandException.syntax();
-        };
+    boolean on = call.in().either(2, "ON", "OFF");
     return Plan.ok(() -> call.client().stats().set(flag, on));
   }
 
@@ -224,30 +217,25 @@ public final class ClientCommands {
     if (call.size() == 2) {
       return new Plan.Now(() -> Reply.bulk(call.router().keyspace().name()));
     }
-    if (call.size() > 3) {
-      throw CommandException.syntax();
-    }
-    if (call.client().watched().size() > 0) {
-      throw new CommandException("ERR CLIENT KEYSPACE is not allowed while keys are watched");
-    }
-    if (call.client().tracker() != null) {
-      throw new CommandException("ERR CLIENT KEYSPACE is not allowed while tracking is on");
-    }
+    call.in().expectEnd(3);
+    refuseIf(
+        call.client().watched().size() > 0,
+        "CLIENT KEYSPACE is not allowed while keys are watched");
+    refuseIf(
+        call.client().tracker() != null, "CLIENT KEYSPACE is not allowed while tracking is on");
     GuardedRouter router =
         call.node()
             .router(call.text(2))
             .orElseThrow(
                 () -> new CommandException("ERR there is no keyspace '" + call.text(2) + "'"));
-    if (call.database() != 0 && router.keyspace().isLeaderless()) {
-      throw new CommandException("ERR a leaderless keyspace has only database 0: SELECT 0 first");
-    }
+    refuseIf(
+        call.database() != 0 && router.keyspace().isLeaderless(),
+        "a leaderless keyspace has only database 0: SELECT 0 first");
     return Plan.ok(() -> call.client().selectKeyspace(router));
   }
 
   private static <E extends Enum<E>> E choice(Call call, E[] choices) {
-    if (call.size() > 3) {
-      throw CommandException.syntax();
-    }
+    call.in().expectEnd(3);
     return call.in().choice(2, choices, CommandException::syntax);
   }
 }

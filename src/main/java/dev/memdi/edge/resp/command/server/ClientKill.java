@@ -1,5 +1,7 @@
 package dev.memdi.edge.resp.command.server;
 
+import static dev.memdi.edge.resp.plan.Errors.refuseIf;
+
 import dev.memdi.access.UserRules;
 import dev.memdi.api.Bytes;
 import dev.memdi.command.Arguments;
@@ -77,9 +79,7 @@ final class ClientKill {
             Numbers.integer(value)
                 .orElseThrow(
                     () -> new CommandException("ERR maxage is not an integer or out of range"));
-        if (seconds <= 0) {
-          throw new CommandException("ERR maxage should be greater than 0");
-        }
+        refuseIf(seconds <= 0, "maxage should be greater than 0");
         yield client -> client.stats().age(now) / 1000 >= seconds;
       }
       case "addr" -> client -> client.address().equals(text);

@@ -2,6 +2,7 @@ package dev.memdi.edge.resp.command.server;
 
 import static dev.memdi.edge.resp.command.CommandRow.help;
 import static dev.memdi.edge.resp.command.CommandRow.server;
+import static dev.memdi.edge.resp.plan.Errors.refuseIf;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.command.Arguments;
@@ -160,17 +161,15 @@ public final class CommandCommands {
         || command.isIn(Category.PUBSUB)) { // channels are not keys
       throw new CommandException("ERR The command has no key arguments");
     }
-    if (!command.takes(arguments.size())) {
-      throw new CommandException("ERR Invalid number of arguments specified for command");
-    }
+    refuseIf(!command.takes(arguments.size()), "Invalid number of arguments specified for command");
     List<Reply> found = new ArrayList<>();
     for (KeySpec.Use use : keys.find(arguments)) {
       Reply key = Reply.bulk(arguments.get(use.position()));
       found.add(withFlags ? Reply.array(key, flags(command, use)) : key);
     }
-    if (found.isEmpty() && !command.has(Command.Flag.NO_MANDATORY_KEYS)) {
-      throw new CommandException("ERR Invalid arguments specified for command");
-    }
+    refuseIf(
+        found.isEmpty() && !command.has(Command.Flag.NO_MANDATORY_KEYS),
+        "Invalid arguments specified for command");
     return Plan.now(Reply.array(found));
   }
 

@@ -4,7 +4,6 @@ import static dev.memdi.edge.resp.command.CommandRow.plain;
 import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.plan.Plan;
@@ -28,9 +27,7 @@ public final class ConnectionCommands {
   }
 
   private static Plan ping(Call call) {
-    if (call.size() > 2) {
-      throw CommandException.arity("ping");
-    }
+    call.in().requireAtMost(2);
     Bytes said = call.size() == 2 ? call.argument(1) : Bytes.EMPTY;
     if (call.client().isSubscribed() && call.client().version() == 2) {
       return Plan.now(Reply.array(Reply.bulk("pong"), Reply.bulk(said)));

@@ -7,7 +7,6 @@ import static dev.memdi.edge.resp.command.CommandRow.server;
 import dev.memdi.access.Need;
 import dev.memdi.command.Arguments;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.Numbers;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
@@ -72,10 +71,8 @@ public final class LatencyCommands {
 
   private static Reply list(Call call, List<SlowCommands.Entry> entries) {
     call.checkAtMostOneArgument();
-    long count = call.size() == 2 ? 10 : Numbers.integer(call.argument(2)).orElse(-2L);
-    if (count < -1) {
-      throw new CommandException("ERR count should be greater than or equal to -1");
-    }
+    String error = "ERR count should be greater than or equal to -1";
+    long count = call.size() == 2 ? 10 : call.in().integer(2, -1, Long.MAX_VALUE, error);
     return Reply.array(
         entries.stream()
             .limit(count < 0 ? Long.MAX_VALUE : count)

@@ -55,9 +55,7 @@ public final class SaveCommand {
 
   /** Replies only after the save, which takes milliseconds, so that a failure is not hidden. */
   private static Plan saveInBackground(Call call) {
-    if (call.size() > 2 || (call.size() == 2 && !call.option(1).equals("SCHEDULE"))) {
-      throw CommandException.syntax();
-    }
+    var _ = call.in().endsWith(1, "SCHEDULE");
     return save(call, Reply.simple("Background saving started"));
   }
 

@@ -3,10 +3,10 @@ package dev.memdi.edge.resp.command.server;
 import static dev.memdi.edge.resp.command.CommandRow.help;
 import static dev.memdi.edge.resp.command.CommandRow.parent;
 import static dev.memdi.edge.resp.command.CommandRow.server;
+import static dev.memdi.edge.resp.plan.Errors.refuseIf;
 
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
-import dev.memdi.command.CommandException;
 import dev.memdi.command.scan.Glob;
 import dev.memdi.edge.resp.cluster.Outages;
 import dev.memdi.edge.resp.cluster.RedisAddress;
@@ -65,9 +65,7 @@ public final class SentinelCommands {
   }
 
   private static String name(Call call) {
-    if (!isKnownName(call)) {
-      throw new CommandException("ERR No such master with that name");
-    }
+    refuseIf(!isKnownName(call), "No such master with that name");
     return call.text(2);
   }
 

@@ -111,10 +111,8 @@ public final class SentinelPort {
   }
 
   /** Libraries turn tracking on for all their connections. This port has no keys to track. */
-  private static Plan acceptOneOf(Call call, String... arguments) {
-    if (!List.of(arguments).contains(call.option(2))) {
-      throw CommandException.syntax();
-    }
+  private static Plan acceptOneOf(Call call, String first, String second) {
+    var _ = call.in().either(2, first, second);
     return Plan.now(Reply.OK);
   }
 

@@ -74,10 +74,9 @@ public final class TrackingCommands {
   private static Plan turn(
       Call call, Set<Option> options, List<Bytes> prefixes, Optional<Redirects.Target> target) {
     Client client = call.client();
-    if (call.option(2).equals("OFF")) {
+    if (!call.in().either(2, "ON", "OFF")) {
       return Plan.ok(() -> call.backend().tracking().close(client));
     }
-    refuseIf(!call.option(2).equals("ON"), "syntax error");
     checkOptions(call, options, prefixes);
     return new Plan.Later(whenDone -> {
       if (!call.backend().clients().isOpen(client)) { // nothing would end its tracking
@@ -137,13 +136,11 @@ public final class TrackingCommands {
           "ERR CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or"
               + " OPTOUT mode enabled");
     }
-    String word = call.option(2);
-    refuseIf(!word.matches("YES|NO"), "syntax error");
-    Option mode = word.equals("YES") ? Option.OPTIN : Option.OPTOUT;
+    Option mode = call.in().either(2, "YES", "NO") ? Option.OPTIN : Option.OPTOUT;
     refuseIf(
         !tracker.has(mode),
         "CLIENT CACHING %s is only valid when tracking is enabled in %s mode."
-            .formatted(word, mode));
+            .formatted(call.option(2), mode));
     tracker.setCaching();
     return Plan.now(Reply.OK);
   }

@@ -62,10 +62,9 @@ public final class WaitCommands {
     long local = call.integer(1);
     refuseIf(local < 0 || local > 1, "value is out of range, must be between 0 and 1");
     long wanted = call.integer(2);
-    if (local > 0 && !onDisk) {
-      throw new CommandException(
-          "ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.");
-    }
+    refuseIf(
+        local > 0 && !onDisk,
+        "WAITAOF cannot be used when numlocal is set but appendonly is disabled.");
     boolean here = onDisk && call.client().ack() != Ack.LEADER;
     return waiting(
         call,
@@ -77,8 +76,7 @@ public final class WaitCommands {
 
   private static Plan waiting(
       Call call, int timeoutAt, boolean onDisk, LongPredicate enough, LongFunction<Reply> answer) {
-    long timeout = call.integer(timeoutAt);
-    refuseIf(timeout < 0, "timeout is negative");
+    long timeout = call.in().atLeast(timeoutAt, 0, "ERR timeout is negative");
     CommandException.throwIf(call.router().keyspace().refuseLeadersWork("this command"));
     long begin = call.backend().clock().nanos();
     long wished = timeout == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(timeout);
