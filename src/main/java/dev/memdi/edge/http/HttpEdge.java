@@ -247,7 +247,7 @@ public final class HttpEdge {
     routes.addAll(BatchRoutes.routes());
     routes.add(CommandRoute.route());
     routes.add(RespRoute.route());
-    routes.addAll(new WatchRoute(heartbeat, meters).routes());
+    routes.add(new WatchRoute(heartbeat, meters).route());
     routes.replaceAll(Route::inAnyDatabase);
     routes.add(ScanRoutes.databases());
     routes.addAll(ClusterRoutes.routes());

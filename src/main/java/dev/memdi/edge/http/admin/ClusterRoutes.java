@@ -21,7 +21,6 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.api.admin.ReshardingStatus;
-import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Route;
@@ -167,10 +166,7 @@ public final class ClusterRoutes {
     String missing = "parameter 'key' is missing: name the key whose shard you look for";
     Key key = context.key(context.bytes("key").orElseThrow(() -> Rejection.invalid(missing)));
     Router router = context.router().pinned();
-    var refusal = router.keyspace().refuseLeadersWork("a shard");
-    if (refusal.isPresent()) {
-      throw new Rejection(Problem.of(refusal.get()));
-    }
+    context.rejectIf(router.keyspace().refuseLeadersWork("a shard"));
     int shard = router.keyspace().first() + router.shardOf(key);
     return admin(context).cluster().thenApply(cluster -> cluster.exactShard(shard));
   }

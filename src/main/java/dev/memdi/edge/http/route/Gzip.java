@@ -6,7 +6,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.zip.GZIPInputStream;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -23,19 +22,15 @@ final class Gzip {
 
   /** Whether a request's body is gzip; rejects the request if it has another encoding. */
   static boolean isUsed(HttpRequest request) {
-    Optional<String> codings = HeaderLines.joined(request, "Content-Encoding");
-    if (codings.isEmpty()) {
-      return false;
-    }
-    return switch (codings.get().toLowerCase(Locale.ROOT)) {
+    String codings = HeaderLines.joined(request, "Content-Encoding").orElse("");
+    return switch (codings.toLowerCase(Locale.ROOT)) {
       case "", "identity" -> false;
       case "gzip", "x-gzip" -> true;
       default ->
           throw new Rejection(
               Problem.of(
                       ProblemType.UNSUPPORTED_ENCODING,
-                      "Content-Encoding '%s' is not supported; use gzip or none"
-                          .formatted(codings.get()))
+                      "Content-Encoding '%s' is not supported; use gzip or none".formatted(codings))
                   .with(RawHeader.create("Accept-Encoding", "gzip")));
     };
   }

@@ -5,7 +5,6 @@ import dev.memdi.tls.ClientTls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -89,15 +88,13 @@ public final class HttpServer {
       ShutdownSignal ending) {
     HttpServer server = new HttpServer(bootstrap, address, tls, serving, ending);
     CompletableFuture<HttpServer> bound = new CompletableFuture<>();
-    server.listening.addListener(
-        (ChannelFutureListener)
-            future -> {
-              if (future.isSuccess()) {
-                bound.complete(server);
-              } else {
-                bound.completeExceptionally(named(address, future.cause()));
-              }
-            });
+    server.listening.addListener(future -> {
+      if (future.isSuccess()) {
+        bound.complete(server);
+      } else {
+        bound.completeExceptionally(named(address, future.cause()));
+      }
+    });
     return bound;
   }
 

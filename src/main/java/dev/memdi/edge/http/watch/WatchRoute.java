@@ -55,14 +55,9 @@ public final class WatchRoute {
     return watching;
   }
 
-  public List<Route> routes() {
-    return List.of(
-        new Route(
-            HttpMethods.GET,
-            "/watch",
-            Need.READ,
-            Set.of("keyspace", "prefix", "from"),
-            this::watch));
+  public Route route() {
+    return new Route(
+        HttpMethods.GET, "/watch", Need.READ, Set.of("keyspace", "prefix", "from"), this::watch);
   }
 
   private CompletionStage<HttpResponse> watch(RequestContext context) {
