@@ -1,5 +1,6 @@
 package dev.memdi.metrics;
 
+import dev.memdi.api.NodeId;
 import dev.memdi.placement.core.ShardReport;
 import dev.memdi.placement.core.Space;
 import dev.memdi.raft.core.Progress;
@@ -44,17 +45,12 @@ final class LeaderReports {
 
   private ShardReport report(RaftCore core, Role.Leader leader, Space size, long now) {
     Configuration configuration = core.configuration();
-    List<String> voters = new ArrayList<>();
     List<String> answering = new ArrayList<>();
     List<Object> copying = new ArrayList<>(configuration.members());
     for (Member member : configuration.members()) {
-      String name = member.id().name();
-      if (member.voter()) {
-        voters.add(name);
-      }
       Progress progress = leader.peers().get(member.id());
       if (member.id().equals(core.self()) || answers(core, progress, now)) {
-        answering.add(name);
+        answering.add(member.id().name());
       }
       if (!member.voter() && progress != null) {
         copying.add(progress.match());
@@ -70,7 +66,7 @@ final class LeaderReports {
         core.term(),
         size,
         rate.perSecond(),
-        voters,
+        configuration.voterIds().map(NodeId::name).toList(),
         answering,
         TimeUnit.NANOSECONDS.toMillis(now - movedAt),
         rate.isSteady());
