@@ -18,7 +18,7 @@ public final class ArchiveRetention {
    */
   public static List<String> expired(KeyspaceArchive archive, long millis, ArchiveRules rules)
       throws IOException {
-    long firstKept = rules.firstKept(baseUntil(archive, millis).orElse(0L));
+    long firstKept = rules.firstKept(baseUntil(archive, millis));
     // only the newest base can be in progress
     long abandonedBefore =
         archive.allBases().stream().mapToLong(it -> it.id().segment()).max().orElse(0);
@@ -38,11 +38,10 @@ public final class ArchiveRetention {
     return names;
   }
 
-  private static Optional<Long> baseUntil(KeyspaceArchive archive, long millis) throws IOException {
+  private static long baseUntil(KeyspaceArchive archive, long millis) throws IOException {
     Optional<KeyspaceArchive.Found> found = archive.lastPointUntil(millis);
     return found.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            archive.baseFor(found.get().span(), found.get().point().segment()).id().segment());
+        ? 0
+        : archive.baseFor(found.get().span(), found.get().point().segment()).id().segment();
   }
 }

@@ -5,7 +5,6 @@ import dev.memdi.raft.SnapshotExporter;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.recovery.archive.feed.FeedCodec;
 import dev.memdi.recovery.archive.feed.LogCursor;
-import dev.memdi.recovery.archive.store.ReadAhead;
 import dev.memdi.recovery.replay.ShardReplay;
 import java.io.Closeable;
 import java.io.IOException;
@@ -161,27 +160,23 @@ public final class PointReplay implements Closeable {
           "the base at segment %d is newer than its point".formatted(first.number()));
     }
     try (var ahead = archive.readAhead(first.number(), lastSegment, buffer(READ_AHEAD_BYTES))) {
-      spoolUpTo(lastSegment, ahead);
-    }
-  }
-
-  private void spoolUpTo(long lastSegment, ReadAhead ahead) throws IOException {
-    LogCursor reached = first.from();
-    for (long number = first.number(); number <= lastSegment; number++) {
-      workspace.progress.accept(
-          "reading segment %d of %d"
-              .formatted(number - first.number() + 1, lastSegment - first.number() + 1));
-      try (ArchiveObject segment = archive.open(number, ahead)) {
-        SegmentHead head = archive.head(number, segment);
-        if (head.chain() != first.chain() || !head.from().equals(reached)) {
-          throw segment.damaged("it does not continue the segment before it");
-        }
-        reached = head.to();
-        if (head.hasPoint()) {
-          points.add(head.latest());
-        }
-        for (var block = segment.next(); block.isPresent(); block = segment.next()) {
-          spools.get(block.get().shard()).add(block.get().bytes());
+      LogCursor reached = first.from();
+      for (long number = first.number(); number <= lastSegment; number++) {
+        workspace.progress.accept(
+            "reading segment %d of %d"
+                .formatted(number - first.number() + 1, lastSegment - first.number() + 1));
+        try (ArchiveObject segment = archive.open(number, ahead)) {
+          SegmentHead head = archive.head(number, segment);
+          if (head.chain() != first.chain() || !head.from().equals(reached)) {
+            throw segment.damaged("it does not continue the segment before it");
+          }
+          reached = head.to();
+          if (head.hasPoint()) {
+            points.add(head.latest());
+          }
+          for (var block = segment.next(); block.isPresent(); block = segment.next()) {
+            spools.get(block.get().shard()).add(block.get().bytes());
+          }
         }
       }
     }

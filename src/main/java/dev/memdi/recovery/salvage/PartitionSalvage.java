@@ -11,25 +11,21 @@ import dev.memdi.leaderless.log.StoredPartition;
 import dev.memdi.recovery.salvage.Survivors.StoredKeyspace;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 
 /** Merges all replicas that are left of one leaderless partition. It holds two at a time. */
-final class PartitionSalvage implements ReplicaAttempts.Candidates<PartitionSalvage.Replica> {
+final class PartitionSalvage extends ReplicaAttempts.Candidates<PartitionSalvage.Replica> {
 
   /**
    * @param isWhole whether its log has no damage, and the partition belongs on its node
    */
-  record Replica(Survivors.Node node, ReadOnlyLogs.Copy copy, boolean isWhole) {}
+  record Replica(Survivors.Node node, ReadOnlyLogs.Copy copy, boolean isWhole)
+      implements ReplicaAttempts.Candidate {}
 
   private final StoredKeyspace keyspace;
   private final LeaderlessKeyspace leaderless;
   private final SalvageOutput out;
   private final List<String> assigned;
-  private final List<Replica> replicas = new ArrayList<>();
-  private final Set<String> flaws = new LinkedHashSet<>();
   final String name;
 
   PartitionSalvage(Survivors survivors, StoredKeyspace keyspace, int partition, SalvageOutput out)
@@ -57,19 +53,9 @@ final class PartitionSalvage implements ReplicaAttempts.Candidates<PartitionSalv
     }
   }
 
-  @Override
-  public Optional<Replica> best() {
-    return replicas.stream().findFirst();
-  }
-
-  @Override
-  public void dropBest(String why) {
-    flaws.add(replicas.removeFirst().node.place() + ": " + why);
-  }
-
   /** Whether no replica is left that has no damage. */
   @Override
-  public boolean isLost() {
+  boolean isLost() {
     return replicas.stream().noneMatch(Replica::isWhole);
   }
 

@@ -5,8 +5,11 @@ import dev.memdi.api.codec.CopyStream;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.engine.EngineException;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Passes on one shard or partition, from its best replica that can be read to its end. If that
@@ -14,15 +17,27 @@ import java.util.Optional;
  */
 final class ReplicaAttempts {
 
+  /** One replica. */
+  interface Candidate {
+    Survivors.Node node();
+  }
+
   /** The replicas of a shard or a partition, without those that have failed. */
-  interface Candidates<R> {
-    Optional<R> best();
+  abstract static class Candidates<R extends Candidate> {
+    final List<R> replicas = new ArrayList<>();
+    final Set<String> flaws = new LinkedHashSet<>();
+
+    final Optional<R> best() {
+      return replicas.stream().findFirst();
+    }
 
     /** The best replica has turned out to be damaged. */
-    void dropBest(String why);
+    final void dropBest(String why) {
+      flaws.add(replicas.removeFirst().node().place() + ": " + why);
+    }
 
     /** Whether what is left is known to lack writes. */
-    boolean isLost();
+    abstract boolean isLost();
   }
 
   /** Calls {@link #begin} and {@link #page} for one replica. Damage is a runtime exception. */
@@ -41,7 +56,8 @@ final class ReplicaAttempts {
   }
 
   /** Returns the replica whose keys the output has. The caller ends the shard. */
-  <R> Optional<R> run(Candidates<R> candidates, Export<R> export) throws IOException {
+  <R extends Candidate> Optional<R> run(Candidates<R> candidates, Export<R> export)
+      throws IOException {
     Optional<R> last = Optional.empty();
     Optional<R> fullest = Optional.empty(); // of those that have failed
     long max = 0;

@@ -17,15 +17,12 @@ import dev.memdi.raft.wire.LogSerializer;
 import dev.memdi.recovery.replay.ShardReplay;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** The logs that are left of one shard, the most up-to-date first. It holds no entries. */
-final class ShardLogs implements ReplicaAttempts.Candidates<ShardLogs.Replica> {
+final class ShardLogs extends ReplicaAttempts.Candidates<ShardLogs.Replica> {
   static final ReadOnlyLogs.Format<LogEvent, DurableState> FORMAT =
       new ReadOnlyLogs.Format<>(LogEvent.class, DurableFold.INSTANCE, new LogSerializer());
 
@@ -43,7 +40,8 @@ final class ShardLogs implements ReplicaAttempts.Candidates<ShardLogs.Replica> {
       long stamp,
       Configuration members,
       boolean isWhole,
-      boolean exposed) {
+      boolean exposed)
+      implements ReplicaAttempts.Candidate {
 
     String ending() {
       return stamp == 0 ? "is empty" : "ends at " + Instant.ofEpochMilli(stamp);
@@ -79,8 +77,6 @@ final class ShardLogs implements ReplicaAttempts.Candidates<ShardLogs.Replica> {
 
   final int shard;
   private final Optional<Replica> newest; // even if it is dropped
-  private final List<Replica> replicas = new ArrayList<>();
-  private final Set<String> flaws = new LinkedHashSet<>();
 
   /**
    * @throws IOException also if the logs have different origins
@@ -139,17 +135,7 @@ final class ShardLogs implements ReplicaAttempts.Candidates<ShardLogs.Replica> {
   }
 
   @Override
-  public Optional<Replica> best() {
-    return replicas.stream().findFirst();
-  }
-
-  @Override
-  public void dropBest(String why) {
-    flaws.add(replicas.removeFirst().node.place() + ": " + why);
-  }
-
-  @Override
-  public boolean isLost() {
+  boolean isLost() {
     return !hasIntact() || lostEnd().isPresent();
   }
 
