@@ -3,6 +3,7 @@ package dev.memdi.node.partition;
 import dev.memdi.admin.ClusterAdministration;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.LeaderlessKeyspace;
+import dev.memdi.api.jdk.Futures;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.NodeEntries;
 import dev.memdi.cluster.transport.MessageSender;
@@ -18,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -118,19 +119,13 @@ public final class LeaderlessPartitions {
 
   /** Prepares the node's stop: the partitions save their writes, and send the unsent ones. */
   public void settle(ActorRef<Done> replyTo) {
-    List<ActorRef<PartitionCommand>> partitions = partitions();
-    AtomicInteger left = new AtomicInteger(partitions.size());
-    if (partitions.isEmpty()) {
-      replyTo.tell(Done.getInstance());
-    }
-    for (ActorRef<PartitionCommand> partition : partitions) {
-      partition.tell(
-          new PartitionLogMessage.Shutdown(() -> {
-            if (left.decrementAndGet() == 0) {
-              replyTo.tell(Done.getInstance());
-            }
-          }));
-    }
+    var saved = Futures.all(partitions().stream().map(LeaderlessPartitions::shutDown));
+    var _ = saved.thenRun(() -> replyTo.tell(Done.getInstance()));
+  }
+
+  private static CompletableFuture<Done> shutDown(ActorRef<PartitionCommand> partition) {
+    return Futures.of(done ->
+        partition.tell(new PartitionLogMessage.Shutdown(() -> done.accept(Done.getInstance()))));
   }
 
   public List<ActorRef<PartitionCommand>> partitions() {

@@ -1,6 +1,7 @@
 package dev.memdi.node.storage;
 
 import com.typesafe.config.Config;
+import dev.memdi.api.jdk.Directories;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.durable.Note;
 import dev.memdi.durable.disk.JournalDirectory;
@@ -102,11 +103,8 @@ record PluginPlaces(Path data, Optional<Path> journal, Optional<Path> snapshots)
   }
 
   private static boolean has(Path directory, Predicate<String> isWanted) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return false;
-    }
-    try (Stream<Path> files = Files.list(directory)) {
-      return files.map(file -> file.getFileName().toString()).anyMatch(isWanted);
-    }
+    return Files.isDirectory(directory)
+        && Directories.list(directory).stream()
+            .anyMatch(file -> isWanted.test(file.getFileName().toString()));
   }
 }

@@ -1,5 +1,6 @@
 package dev.memdi.node.storage;
 
+import dev.memdi.api.jdk.IoSupplier;
 import dev.memdi.durable.Note;
 import java.io.IOException;
 import java.util.Optional;
@@ -13,11 +14,6 @@ import java.util.Optional;
 record SnapshotOrigin(Note withSnapshots) {
   private static final String OWN = "memdi's own journal";
   private static final String OTHER = "a journal other than memdi's own";
-
-  /** Tells whether there are snapshots but no journal files. Earlier releases left no note. */
-  interface Orphans {
-    boolean exist() throws IOException;
-  }
 
   /** Returns why a node with another journal must not start, if so. */
   Optional<String> checkOtherJournal() throws IOException {
@@ -37,13 +33,16 @@ record SnapshotOrigin(Note withSnapshots) {
    * Returns why a node with the embedded journal and another snapshot store must not start, if so.
    *
    * @param inDirectory is written first, so a directory without it is not that of the snapshots
+   * @param hasOrphans whether there are snapshots but no journal files. Earlier releases left no
+   *     note
    */
-  Optional<String> checkOwnJournal(Note inDirectory, Orphans orphans) throws IOException {
+  Optional<String> checkOwnJournal(Note inDirectory, IoSupplier<Boolean> hasOrphans)
+      throws IOException {
     String noted = withSnapshots.read();
     if (noted.equals(OTHER)) {
       return refusal(OTHER);
     }
-    if (noted.isEmpty() ? orphans.exist() : inDirectory.read().isEmpty()) {
+    if (noted.isEmpty() ? hasOrphans.get() : inDirectory.read().isEmpty()) {
       return refusal("a journal that is not in memdi.node.data");
     }
     if (noted.isEmpty()) {
