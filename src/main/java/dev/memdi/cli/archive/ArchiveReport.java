@@ -11,7 +11,6 @@ import dev.memdi.recovery.archive.ArchivedChanges;
 import dev.memdi.recovery.archive.ArchivedSetups;
 import dev.memdi.recovery.archive.KeyspaceArchive;
 import dev.memdi.recovery.archive.PointReplay;
-import dev.memdi.recovery.archive.SegmentHead;
 import dev.memdi.recovery.archive.store.ArchiveStore;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -159,12 +158,10 @@ final class ArchiveReport {
       var head = archive.head(number);
       if (head.isEmpty()) {
         return; // it is damaged, and the later points may need it
+      } else if (head.get().hasPoint()) {
+        String time = ArchiverLog.time(head.get().latest().millis());
+        out.printf("%s: a point of %s%n", archive.keyspace(), time);
       }
-      head.filter(SegmentHead::hasPoint)
-          .ifPresent(it ->
-              out.printf(
-                  "%s: a point of %s%n",
-                  archive.keyspace(), ArchiverLog.time(it.latest().millis())));
     }
   }
 

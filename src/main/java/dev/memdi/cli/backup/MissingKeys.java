@@ -44,7 +44,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Adds the keys of a backup that a keyspace lacks, and the elements that its hashes, sets and
@@ -157,7 +156,9 @@ final class MissingKeys {
     Key key = string.key();
     Consumer<Outcome> compare =
         found -> {
-          if (!(resultOf(found) instanceof Result.Found it && it.value().equals(string.value()))) {
+          if (resultsOf(found).stream()
+              .noneMatch(
+                  it -> it instanceof Result.Found there && there.value().equals(string.value()))) {
             listener.ended(key, Ending.KEPT, "it has another value");
           }
         };
@@ -311,10 +312,6 @@ final class MissingKeys {
 
   private static List<Result> resultsOf(Outcome outcome) {
     return outcome instanceof Outcome.Done(Result.Many(List<Result> all), _) ? all : List.of();
-  }
-
-  private static @Nullable Result resultOf(Outcome outcome) {
-    return resultsOf(outcome).stream().findFirst().orElse(null);
   }
 
   private void send(List<Check> checks, List<Step> steps, Consumer<Outcome> then) {

@@ -2,6 +2,7 @@ package dev.memdi.cli.backup;
 
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
+import dev.memdi.cli.client.Retry;
 import dev.memdi.recovery.backup.Part;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -101,11 +102,8 @@ final class RestoreBatches implements AutoCloseable {
     batchBytes = 0;
   }
 
-  private interface Write {
-    void run() throws IOException;
-  }
-
-  private void send(RestoredKeys keyspace, int keys, long bytes, Write write) throws IOException {
+  private void send(RestoredKeys keyspace, int keys, long bytes, Retry.Attempt write)
+      throws IOException {
     await();
     Runnable task =
         () -> {

@@ -11,7 +11,6 @@ import dev.memdi.cli.client.NodeClient.RefusedException;
 import dev.memdi.cli.client.Retry;
 import dev.memdi.recovery.backup.Part;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -269,17 +268,16 @@ public final class RestoredKeys {
   /** Retries a write until it is done, or refused because of its keys or its size. */
   private Optional<RefusedException> refusalOf(Retry.Attempt write) throws IOException {
     try {
-      retry.run(write);
-      return Optional.empty();
+      return retry.get(() -> {
+        write.run();
+        return Optional.empty();
+      });
     } catch (RefusedException e) {
       if ((e.isSizeRelated() && !e.is("no-such-keyspace"))
           || KEY_PROBLEMS.stream().anyMatch(e::is)) {
         return Optional.of(e);
       }
       throw e;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted");
     }
   }
 

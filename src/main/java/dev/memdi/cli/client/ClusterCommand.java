@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.admin.json.Endpoint;
 import dev.memdi.admin.json.RecordJson;
 import dev.memdi.admin.json.VerdictJson;
+import dev.memdi.api.jdk.IoSupplier;
 import dev.memdi.cli.terminal.Confirmation;
 import dev.memdi.cli.terminal.TerminalText;
 import java.io.IOException;
@@ -98,10 +99,10 @@ public abstract class ClusterCommand extends RemoteCommand {
   }
 
   /** Submits an operator's command, prints the response, and returns it. */
-  protected final String submit(Retry.Query<String> request) throws IOException {
+  protected final String submit(IoSupplier<String> request) throws IOException {
     String answer;
     try {
-      answer = request.ask();
+      answer = request.get();
     } catch (NodeClient.RefusedException | ConnectException | UnknownHostException e) {
       throw e;
     } catch (IOException e) {

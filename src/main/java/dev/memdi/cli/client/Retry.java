@@ -1,6 +1,7 @@
 package dev.memdi.cli.client;
 
 import dev.memdi.admin.json.Endpoint;
+import dev.memdi.api.jdk.IoSupplier;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -48,16 +49,11 @@ public final class Retry {
     void run() throws IOException;
   }
 
-  /** A request with an answer. */
-  public interface Query<T> {
-    T ask() throws IOException;
-  }
-
   /** Like {@link #run}. An interruption is an {@link InterruptedIOException}. */
-  public <T> T get(Query<T> query) throws IOException {
+  public <T> T get(IoSupplier<T> query) throws IOException {
     List<T> answer = new ArrayList<>();
     try {
-      run(() -> answer.add(query.ask()));
+      run(() -> answer.add(query.get()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted");

@@ -5,11 +5,11 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.jdk.IoSupplier;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.ClusterTls;
 import dev.memdi.cli.client.NodeAuthentication;
 import dev.memdi.cli.client.NodeClient;
-import dev.memdi.cli.client.Retry;
 import dev.memdi.cli.terminal.Confirmation;
 import dev.memdi.cli.terminal.TerminalText;
 import java.io.IOException;
@@ -117,9 +117,9 @@ abstract class KeyCommand extends ClusterCommand {
   }
 
   /** Sends a request for a key. Returns false if the key does not exist. */
-  static boolean keyExists(Retry.Query<String> request) throws IOException {
+  static boolean keyExists(IoSupplier<String> request) throws IOException {
     try {
-      var _ = request.ask();
+      var _ = request.get();
       return true;
     } catch (NodeClient.RefusedException e) {
       if (e.is("not-found")) {

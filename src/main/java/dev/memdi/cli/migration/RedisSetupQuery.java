@@ -122,12 +122,11 @@ final class RedisSetupQuery {
       setup.warnings.add(
           "the server refuses ACL LIST, so its users and passwords are not known. Authenticate as a"
               + " user that may send it, or write them into a file for --acl-file");
+      return;
     }
     // ACL LIST shows all channels of a user, but Redis 6.0 has no rules for them
     String version = Objects.toString(info.getOrDefault("redis_version", info.get("version")));
-    if (!lines.isEmpty()) {
-      setup.settings.remove("acl-pubsub-default");
-    }
+    setup.settings.remove("acl-pubsub-default");
     for (Bytes line : lines) {
       String all = RedisSetup.raw(line) + (version.startsWith("6.0.") ? " &*" : "");
       if (all.matches("(?s)user \\S.*")) {

@@ -115,16 +115,12 @@ public final class NodeOptions {
     public static final class Converter implements ITypeConverter<Setting> {
       @Override
       public Setting convert(String text) {
-        int sign = 0;
-        while (sign < text.length() && text.charAt(sign) != '=' && text.charAt(sign) != ':') {
-          sign++;
-        }
-        String key = text.substring(0, sign).strip();
-        if (key.isEmpty() || sign == text.length()) {
+        String[] parts = text.split("[=:]", 2);
+        if (parts.length < 2 || parts[0].isBlank()) {
           throw new TypeConversionException(
               "'" + text + "': expected KEY=VALUE, as in memdi.cluster.expect=1");
         }
-        return new Setting(key, text.substring(sign + 1).strip());
+        return new Setting(parts[0].strip(), parts[1].strip());
       }
     }
   }

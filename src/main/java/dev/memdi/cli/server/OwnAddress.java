@@ -38,25 +38,23 @@ final class OwnAddress {
       String own = config.getString(HOST);
       String host = isSet ? own : hostOf(name);
       List<InetAddress> found = waits ? await(host) : Address.resolve(host);
-      return (isSet ? found.stream() : found.stream().filter(OwnAddress::isHere))
-          .findFirst()
-          .map(OwnAddress::text)
-          .or(() -> found.stream().flatMap(address -> towards(address).stream()).findFirst())
-          .or(() -> {
-            throw notFound(DNS, name);
-          });
+      return Optional.of(
+          (isSet ? found.stream() : found.stream().filter(OwnAddress::isHere))
+              .findFirst()
+              .map(OwnAddress::text)
+              .or(() -> found.stream().flatMap(address -> towards(address).stream()).findFirst())
+              .orElseThrow(() -> notFound(DNS, name)));
     }
     List<Object> registries = config.getList(REGISTRIES).unwrapped();
     if (isSet || registries.isEmpty()) {
       return Optional.empty();
     }
-    return registries.stream()
-        .flatMap(registry -> Address.resolve(hostOf(registry.toString())).stream())
-        .flatMap(address -> towards(address).stream())
-        .findFirst()
-        .or(() -> {
-          throw notFound(REGISTRIES, registries.toString());
-        });
+    return Optional.of(
+        registries.stream()
+            .flatMap(registry -> Address.resolve(hostOf(registry.toString())).stream())
+            .flatMap(address -> towards(address).stream())
+            .findFirst()
+            .orElseThrow(() -> notFound(REGISTRIES, registries.toString())));
   }
 
   private static ConfigException notFound(String key, String value) {
