@@ -118,7 +118,8 @@ final class CommandQueue {
     var ignored = closed.thenRun(sender::interrupt);
   }
 
-  private static void unlessDone(CompletableFuture<?> done, long nanos, Runnable action) {
+  /** Runs the action if {@code done} has not completed within that time. */
+  static void unlessDone(CompletableFuture<?> done, long nanos, Runnable action) {
     var ignored =
         done.thenApply(result -> true)
             .completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS)

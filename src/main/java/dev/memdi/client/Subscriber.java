@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps one connection subscribed, at whichever node answers. It pings the node each second: a dead
@@ -68,18 +67,10 @@ public final class Subscriber {
                 events.refused(why);
               }
             });
-    endUnlessBegun(over, timeout);
+    Runnable giveUp =
+        () -> over.complete(new Refusal.Unavailable("not subscribed: " + lastFailure));
+    CommandQueue.unlessDone(begun, timeout.toNanos(), giveUp);
     return () -> over.cancel(false);
-  }
-
-  private void endUnlessBegun(CompletableFuture<Refusal> over, Duration timeout) {
-    var ignored =
-        begun
-            .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
-            .exceptionally(late -> {
-              over.complete(new Refusal.Unavailable("not subscribed: " + lastFailure));
-              return null;
-            });
   }
 
   private void run(CompletableFuture<Refusal> over) {
