@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * The open context of a replica: writes that keys reflect, but that the version vector lacks. It
@@ -104,13 +105,9 @@ final class KeyContexts {
 
   /** The elements of a collection that have some. They may not exist. */
   Set<Key> elements(Key collection) {
-    Set<Key> elements = new TreeSet<>();
-    if (!open.isEmpty()) {
-      open.byKey().keySet().stream()
-          .filter(key -> !key.equals(collection) && TableKeys.isElement(key))
-          .filter(key -> TableKeys.collection(key).equals(collection))
-          .forEach(elements::add);
-    }
-    return elements;
+    return open.byKey().keySet().stream()
+        .filter(key -> !key.equals(collection) && TableKeys.isElement(key))
+        .filter(key -> TableKeys.collection(key).equals(collection))
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 }

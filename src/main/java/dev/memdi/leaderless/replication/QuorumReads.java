@@ -12,7 +12,6 @@ import dev.memdi.leaderless.core.replication.OtherReplicas;
 import dev.memdi.leaderless.core.replication.ReplicaStatus;
 import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.core.version.KeyTable;
-import dev.memdi.leaderless.core.version.KeyVersions;
 import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.leaderless.data.ElementCells;
@@ -323,13 +322,11 @@ public final class QuorumReads {
   }
 
   private void readRepair(String node, Put answer) {
-    List<Key> differ = new ArrayList<>();
-    for (Put.Item item : answer.items()) {
-      KeyVersions mine = state.get(item.key());
-      if (!mine.hasSameVersions(item.state())) {
-        differ.add(item.key());
-      }
-    }
+    List<Key> differ =
+        answer.items().stream()
+            .filter(item -> !state.get(item.key()).hasSameVersions(item.state()))
+            .map(Put.Item::key)
+            .toList();
     if (!differ.isEmpty()) {
       Put repair = state.statesOf(differ);
       if (nodes.takes(node, repair.bytes())) { // or else anti-entropy sends it

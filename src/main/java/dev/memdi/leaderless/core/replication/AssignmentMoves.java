@@ -62,8 +62,7 @@ public final class AssignmentMoves {
       // from the fullest zone, since the next node may be unreachable for long
       return nodes.stream()
           .filter(node -> !target.nodes().contains(node))
-          .sorted(Comparator.comparingLong(node -> -target.neighbours(node, nodes)))
-          .findFirst()
+          .max(Comparator.comparingLong(node -> target.neighbours(node, nodes)))
           .map(assignment::leftBy);
     }
     return target.nodes().stream()
