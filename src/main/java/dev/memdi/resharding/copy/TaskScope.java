@@ -18,11 +18,8 @@ final class TaskScope {
   static final class Failure extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    private final String why;
-
     Failure(String why) {
       super(why, null, false, false);
-      this.why = why;
     }
   }
 
@@ -75,7 +72,7 @@ final class TaskScope {
         task.run();
       }
     } catch (Failure e) {
-      fail(e.why);
+      fail(String.valueOf(e.getMessage()));
     } catch (EngineException e) {
       fail("the storage engine has failed: " + e.getMessage());
     } catch (RuntimeException e) {

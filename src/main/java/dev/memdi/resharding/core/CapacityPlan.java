@@ -220,7 +220,7 @@ public record CapacityPlan(List<Seats> assignments, List<Demand> demands) {
     Limit later = Limit.ofAddedNodes(cluster, estimate.from()).raised(CANCEL_MARGIN);
     long holders =
         IntStream.range(to.first(), to.end())
-            .mapToObj(shard -> cluster.assignments().getOrDefault(shard, Seats.ANYWHERE))
+            .mapToObj(cluster::seatsOf)
             .flatMap(seats -> seats.nodes().stream())
             .distinct()
             .count();
@@ -228,12 +228,7 @@ public record CapacityPlan(List<Seats> assignments, List<Demand> demands) {
     for (NodeSpace node : cluster.nodes()) {
       Space expected =
           IntStream.range(0, to.shards())
-              .filter(shard ->
-                  cluster
-                      .assignments()
-                      .getOrDefault(to.first() + shard, Seats.ANYWHERE)
-                      .nodes()
-                      .contains(node.name()))
+              .filter(shard -> cluster.seatsOf(to.first() + shard).nodes().contains(node.name()))
               .mapToObj(sizes::get)
               .reduce(Space.NONE, Space::plus);
       Space loaded = node.held(to);

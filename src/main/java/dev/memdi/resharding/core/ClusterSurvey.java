@@ -37,6 +37,10 @@ public record ClusterSurvey(
     return nodes.stream().filter(node -> receivers.contains(node.name())).toList();
   }
 
+  Seats seatsOf(int shard) {
+    return assignments.getOrDefault(shard, Seats.ANYWHERE);
+  }
+
   /** The cluster with further nodes like its fullest ones, spread over their zones. */
   ClusterSurvey withMoreNodes(int count) {
     List<NodeSpace> models = new ArrayList<>(candidates());
