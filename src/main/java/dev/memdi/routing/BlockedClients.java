@@ -99,7 +99,6 @@ public final class BlockedClients {
   private final PopTickets tickets;
   private Siblings siblings;
   private @Nullable Resharding resharding; // null until the keyspace has had several generations
-  private boolean checking; // the timer for LEADER_CHECK runs
   private long checks;
 
   BlockedClients(
@@ -227,8 +226,7 @@ public final class BlockedClients {
   }
 
   void sendPolls(ReplicaRefs refs) {
-    if (!checking && anyPolled().isPresent()) {
-      checking = true;
+    if (!timers.isTimerActive(polls) && anyPolled().isPresent()) {
       timers.startSingleTimer(polls, new Due(this::checkPolls), LEADER_CHECK);
     }
     if (search.leader().isPresent()) {
@@ -239,7 +237,6 @@ public final class BlockedClients {
 
   /** Periodically resends the polls. If no local replica knows the leader, a read discovers it. */
   private void checkPolls() {
-    checking = false;
     if (++checks % CHECKS_PER_POLL == 0) {
       resendPolls();
     }

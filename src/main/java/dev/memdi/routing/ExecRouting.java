@@ -14,7 +14,7 @@ import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.registry.KeyUses;
 import dev.memdi.command.registry.KeyUses.BeyondShard;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Sends operations to coordinators: scripts, and atomic operations on keys of several shards. The
@@ -74,7 +74,7 @@ public record ExecRouting(int shards, Sender sender) {
   }
 
   private void readEach(Submission submission, List<Operation.Read> reads) {
-    List<Step> steps = reads.stream().flatMap(read -> stepOf(read).stream()).toList();
+    List<Step> steps = reads.stream().flatMap(ExecRouting::stepOf).toList();
     if (steps.size() < reads.size()) {
       submission.refuse(new Refusal.CrossShard());
     } else {
@@ -82,15 +82,14 @@ public record ExecRouting(int shards, Sender sender) {
     }
   }
 
-  private static Optional<Step> stepOf(Operation.Read read) {
-    return Optional.ofNullable(
-        switch (read) {
-          case Operation.Get(Key key) -> new Step.Look(key);
-          case Operation.Contains(Key key) -> new Step.Peek(key);
-          case Operation.Elements elements -> new Step.Inspect(elements);
-          case Operation.Call(CommandCall call) -> new Step.Call(call, false);
-          default -> null;
-        });
+  private static Stream<Step> stepOf(Operation.Read read) {
+    return switch (read) {
+      case Operation.Get(Key key) -> Stream.of(new Step.Look(key));
+      case Operation.Contains(Key key) -> Stream.of(new Step.Peek(key));
+      case Operation.Elements elements -> Stream.of(new Step.Inspect(elements));
+      case Operation.Call(CommandCall call) -> Stream.of(new Step.Call(call, false));
+      default -> Stream.empty();
+    };
   }
 
   /** Converts an attempt of a blocking command to a request for a coordinator. */

@@ -4,6 +4,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.raft.core.log.Peer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Finds the leader of a session's shard. The replica on the same node knows best. If there is none,
@@ -178,14 +178,12 @@ final class LeaderSearch {
     Map<String, Peer> there = new LinkedHashMap<>();
     view.nodes().stream()
         .filter(node -> view.reaches(node.id()))
-        .forEach(node -> there.put(node.address(), new Peer(node.id(), node.address())));
+        .forEach(node -> there.put(node.address(), peer(node)));
     there.remove(self.address());
-    return Stream.of(
-            hasReplica ? Stream.of(self) : Stream.<Peer>empty(),
-            leader.map(Peer::address).map(there::remove).stream(),
-            there.values().stream())
-        .flatMap(peers -> peers)
-        .toList();
+    List<Peer> order = new ArrayList<>(hasReplica ? List.of(self) : List.of());
+    leader.map(Peer::address).map(there::remove).ifPresent(order::add);
+    order.addAll(there.values());
+    return order;
   }
 
   private static Peer peer(ClusterView.Node node) {

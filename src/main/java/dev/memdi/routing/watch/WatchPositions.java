@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 
 /**
  * The position of a watch in each shard: the first revision that it has not seen. 0 stands for the
@@ -17,6 +18,8 @@ import java.util.StringJoiner;
 public final class WatchPositions {
   /** In characters: the generation, and 18 digits and a dot for each shard. */
   public static final int MAX_TOKEN = 10 + Keyspaces.MOST_SHARDS * (18 + 1);
+
+  private static final Pattern POSITION = Pattern.compile("[0-9]{1,18}");
 
   private final ShardGeneration generation;
   private final long[] next;
@@ -60,13 +63,7 @@ public final class WatchPositions {
     }
     long[] next = new long[shards];
     for (int i = 0; i < shards; i++) {
-      String part = parts[i];
-      if (part.isEmpty()
-          || part.length() > 18
-          || !part.chars().allMatch(c -> c >= '0' && c <= '9')) {
-        return Optional.empty();
-      }
-      next[i] = Long.parseLong(part);
+      next[i] = POSITION.matcher(parts[i]).matches() ? Long.parseLong(parts[i]) : 0;
       if (next[i] == 0) {
         return Optional.empty(); // a token is sent only when all positions are known
       }
