@@ -482,7 +482,7 @@ public final class ConditionalWrites {
   public void review(long now) {
     // A refusal may add the next write of a pipeline.
     List.copyOf(queue).forEach(request -> request.expire(now, false));
-    round.forEach(request -> request.expire(now, deciding));
+    List.copyOf(round).forEach(request -> request.expire(now, deciding));
     awaited.review(now);
     if (awaitsSecret && (secrets.prepare() || isRoundOver())) {
       awaitsSecret = false;

@@ -324,7 +324,7 @@ public final class Coordinator {
               deadline,
               outcome -> {
                 if (outcome instanceof Outcome.Done) {
-                  executeHere(pending);
+                  readTargets(pending, deadline);
                 } else {
                   pending.whenDone().accept(outcome);
                 }

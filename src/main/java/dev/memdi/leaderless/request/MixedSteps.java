@@ -30,6 +30,7 @@ final class MixedSteps {
   private final List<Step> steps;
   private final List<Result> results = new ArrayList<>();
   private Assurance assurance = new Assurance.Acknowledged(Ack.ONE);
+  private int due;
 
   MixedSteps(
       Request request,
@@ -46,6 +47,14 @@ final class MixedSteps {
 
   /** Executes the next part, or answers if there is none. */
   void next() {
+    if (due++ == 0) { // parts that are answered at once must not deepen the stack
+      do {
+        executeNext();
+      } while (--due > 0);
+    }
+  }
+
+  private void executeNext() {
     int from = results.size();
     if (from == steps.size()) {
       whenDone.accept(new Outcome.Done(new Result.Many(results), assurance));

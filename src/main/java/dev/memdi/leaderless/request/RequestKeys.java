@@ -38,14 +38,20 @@ final class RequestKeys {
               .toList();
       case Operation.ReadEach each ->
           each.reads().stream().flatMap(part -> read(part).stream()).toList();
-      case Operation.Steps steps ->
-          steps.steps().stream()
-              .filter(step -> step instanceof Step.Look || step instanceof Step.Peek)
-              .flatMap(step -> step.keys().stream())
-              .map(TableKeys::of)
-              .toList();
+      case Operation.Steps steps -> reads(steps).flatMap(part -> read(part).stream()).toList();
       default -> List.of();
     };
+  }
+
+  private static Stream<Operation.Read> reads(Operation.Steps pipeline) {
+    return pipeline.steps().stream()
+        .flatMap(step ->
+            switch (step) {
+              case Step.Look(Key key) -> Stream.of(new Operation.Get(key));
+              case Step.Peek(Key key) -> Stream.of(new Operation.Contains(key));
+              case Step.Inspect(Operation.Elements read) -> Stream.of(read);
+              default -> Stream.empty();
+            });
   }
 
   /**
@@ -104,6 +110,7 @@ final class RequestKeys {
       case Operation.ReadEach(List<Operation.Read> reads)
           when reads.stream().noneMatch(read -> linearizable(read).isEmpty()) ->
           operation.keys();
+      case Operation.Steps all -> reads(all).flatMap(read -> linearizable(read).stream()).toList();
       default -> List.of();
     };
   }
@@ -126,6 +133,8 @@ final class RequestKeys {
       case Operation.Elements read -> Stream.of(new Step.Inspect(read));
       case Operation.ReadEach(List<Operation.Read> reads) ->
           reads.stream().flatMap(RequestKeys::elements);
+      case Operation.Steps all ->
+          reads(all).filter(read -> !linearizable(read).isEmpty()).flatMap(RequestKeys::elements);
       default -> Stream.empty();
     };
   }

@@ -16,7 +16,7 @@ enum RequestKind {
   MIXED_STEPS,
   /** A write that depends on what its keys hold. The sequencer orders it. */
   CONDITIONAL,
-  /** A linearizable read of named keys. The sequencer confirms that no write is missing. */
+  /** A request with linearizable reads of keys. The sequencer confirms that none is outdated. */
   LINEARIZABLE_READ,
   /** A linearizable list or count, which is refused. */
   LINEARIZABLE_SCAN,
@@ -34,8 +34,12 @@ enum RequestKind {
               && all.steps().size() > 1;
       return isPipeline ? MIXED_STEPS : CONDITIONAL;
     }
-    if (request.consistency() == Consistency.LINEARIZABLE && operation instanceof Operation.Read) {
-      return RequestKeys.linearizable(operation).isEmpty() ? LINEARIZABLE_SCAN : LINEARIZABLE_READ;
+    if (request.consistency() == Consistency.LINEARIZABLE) {
+      if (!RequestKeys.linearizable(operation).isEmpty()) {
+        return LINEARIZABLE_READ;
+      } else if (operation instanceof Operation.Read) {
+        return LINEARIZABLE_SCAN;
+      }
     }
     return RequestKeys.read(operation).isEmpty() ? PLAIN : KEY_READ;
   }
