@@ -53,6 +53,12 @@ class AclCommandsTest {
   }
 
   @Test
+  void dryRunChecksOnlyTheFirstOfNestedDryRuns() {
+    String line = "ACL DRYRUN admin ".repeat(5_000) + "PING";
+    assertThat(admin.call(line.split(" "))).isEqualTo("+OK");
+  }
+
+  @Test
   void dryRunTellsWhatAUserMayDoAndDoesNothing() {
     node.access().with("shop", "s", "read,write default/a:", "publish news.");
     assertThat(admin.call("DEL", "a:1")).startsWith(":");

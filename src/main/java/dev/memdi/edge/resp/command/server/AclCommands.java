@@ -323,6 +323,9 @@ public final class AclCommands {
     } catch (CommandException e) {
       return Optional.of(denial.explain(call, e));
     }
+    if (command.name().equals(asked.command().name())) {
+      return Optional.empty(); // its plan would be another dry run, to any depth
+    }
     try {
       var _ = CommandDispatcher.planIfAllowed(call);
       return Optional.empty();
