@@ -23,6 +23,7 @@ public final class FixedAccess implements StubAccess {
   private final List<AuditLog.Entry> records = new CopyOnWriteArrayList<>();
   private final AtomicInteger authentications = new AtomicInteger();
   private final AtomicInteger reloads = new AtomicInteger();
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile User anonymous = User.NOBODY;
   private volatile boolean busy;
   private volatile boolean waiting;
@@ -125,6 +126,17 @@ public final class FixedAccess implements StubAccess {
 
   public void remove(String name) {
     accounts.remove(name);
+  }
+
+  @Override
+  public void listen(Runnable listener) {
+    listeners.add(listener);
+  }
+
+  /** Removes a user as {@code ACL DELUSER} does: its connections have to close. */
+  public void delete(String name) {
+    accounts.computeIfPresent(name, (_, account) -> new Account(User.REMOVED, account.secret));
+    listeners.forEach(Runnable::run);
   }
 
   /** Forgets all users and authentications. */

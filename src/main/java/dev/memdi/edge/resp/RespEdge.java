@@ -146,6 +146,7 @@ public final class RespEdge {
             SentinelPort.table(backend.commands(), settings.signIn()));
     RespEdge edge = new RespEdge(own, node, threads, tls);
     failovers.addSentinelPort(edge.failovers);
+    backend.access().listen(edge.sweep(Connection::closeIfUserRemoved));
     return edge.listen(settings.host(), settings.port(), system);
   }
 

@@ -346,4 +346,13 @@ class SentinelTest {
       assertThat(admin.call("SENTINEL", "MASTERS")).contains("10.0.0.2");
     }
   }
+
+  @Test
+  void sentinelPortClosesTheConnectionsOfARemovedUser() {
+    start("sign-in = on");
+    try (RawRespClient admin = admin(sentinelPort)) {
+      access.delete("admin");
+      assertThat(admin.read()).isEqualTo("closed");
+    }
+  }
 }
