@@ -19,6 +19,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.core.LeaderlessRules;
+import dev.memdi.leaderless.message.PartitionMessage;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -76,6 +78,58 @@ class LeaderlessPipelinesTest {
       cluster.submit(reader, pipeline(consistency, List.of(other, read)), outcomes::add);
 
       assertThat(await(world, outcomes).getLast()).asString().contains(VALUE.utf8());
+    }
+  }
+
+  /** Else the client's next request could miss it. */
+  @Test
+  void writeBesideALinearizableReadIsExecutedByTheNodeOfItsClient() {
+    try (SequencedCluster cluster = new SequencedCluster(1, LeaderlessRules.SOUND)) {
+      World world = cluster.world();
+      world.run(Duration.ofSeconds(5));
+      List<PartitionMessage> sent = new ArrayList<>();
+      cluster.sendBy((message, send) -> {
+        sent.add(message);
+        send.run();
+      });
+      Step set = new Step.Make(Operation.Set.of(KEY, VALUE));
+      Request request = pipeline(Consistency.LINEARIZABLE, List.of(set, new Step.Look(KEY)));
+
+      for (SimNode node : world.nodes()) {
+        List<Outcome> outcomes = new ArrayList<>();
+        cluster.submit(node, request, outcomes::add);
+        assertThat(await(world, outcomes).getLast()).isInstanceOf(Result.Found.class);
+      }
+
+      assertThat(sent).isNotEmpty().doesNotHaveAnyElementsOfTypes(PartitionMessage.Forwarded.class);
+    }
+  }
+
+  @Test
+  void collectionThatIsTooLargeForALinearizableReadFailsOnlyThatRead() {
+    try (SequencedCluster cluster = new SequencedCluster(1, LeaderlessRules.SOUND)) {
+      World world = cluster.world();
+      world.run(Duration.ofSeconds(5));
+      SimNode node = world.nodes().getFirst();
+      Key large = Key.utf8("large");
+      List<Element> members =
+          IntStream.rangeClosed(0, 10_000)
+              .mapToObj(i -> Element.named(Bytes.utf8("m" + i)))
+              .toList();
+      Step add = new Step.Alter(large, CollectionType.SET, new ElementEdit.Put(members, false));
+      cluster.ask(node, new Operation.Steps(List.of(), List.of(add)), Ack.QUORUM);
+      Step set = new Step.Make(Operation.Set.of(Key.utf8("other"), VALUE));
+      Step all =
+          new Step.Inspect(
+              new Operation.Elements(large, CollectionType.SET, new ElementQuery.All(true)));
+      List<Outcome> outcomes = new ArrayList<>();
+
+      cluster.submit(
+          node, pipeline(Consistency.LINEARIZABLE, List.of(SET_NX, set, all)), outcomes::add);
+
+      assertThat(await(world, outcomes))
+          .hasExactlyElementsOfTypes(
+              Result.Written.class, Result.Written.class, Result.Failed.class);
     }
   }
 

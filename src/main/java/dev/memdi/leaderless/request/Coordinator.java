@@ -239,8 +239,9 @@ public final class Coordinator {
     if (!others.isComplete()) {
       return nodes.best(nodes.preferSound(others.complete()));
     }
-    if (!pending.kind().isSequenced()) {
-      return Optional.empty();
+    boolean hasPlainWrites = pending.kind() == RequestKind.LINEARIZABLE_READ && !pending.isRead();
+    if (!pending.kind().isSequenced() || hasPlainWrites) {
+      return Optional.empty(); // the client's next request expects its plain writes here
     }
     // any node is safe, but if all choose the same one, they seldom collide at the sequencer
     List<String> complete = new ArrayList<>(others.complete());

@@ -3,6 +3,7 @@ package dev.memdi.leaderless.request;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Clock;
+import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
@@ -54,6 +55,12 @@ final class MixedSteps {
     }
   }
 
+  /** The sequencer may refuse a large collection, which must not fail the steps beside its read. */
+  private boolean runsAlone(Step step) {
+    return RequestKind.needsSequencer(step)
+        || (step instanceof Step.Inspect && request.consistency() == Consistency.LINEARIZABLE);
+  }
+
   private void executeNext() {
     int from = results.size();
     if (from == steps.size()) {
@@ -61,9 +68,7 @@ final class MixedSteps {
       return;
     }
     int to = from + 1;
-    while (!RequestKind.needsSequencer(steps.get(from))
-        && to < steps.size()
-        && !RequestKind.needsSequencer(steps.get(to))) {
+    while (!runsAlone(steps.get(from)) && to < steps.size() && !runsAlone(steps.get(to))) {
       to++;
     }
     int count = to - from;
