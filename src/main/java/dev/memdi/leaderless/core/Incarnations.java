@@ -1,6 +1,5 @@
 package dev.memdi.leaderless.core;
 
-import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,8 +17,7 @@ public record Incarnations(Map<String, List<Long>> processes) {
   private static final long STEP = 0x9E3779B97F4A7C15L;
 
   /** The number that gives 1 when it is multiplied by {@link #STEP}. */
-  private static final long BACK =
-      BigInteger.valueOf(STEP).modInverse(BigInteger.TWO.pow(Long.SIZE)).longValue();
+  private static final long BACK = 0xF1DE83E19937733DL;
 
   private static final long MAX_STEPS = 1L << 32;
 

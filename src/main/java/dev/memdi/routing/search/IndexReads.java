@@ -283,8 +283,7 @@ public final class IndexReads {
                   1,
                   rounds ->
                       hits(rounds, page, _ -> page.content(), share(rounds))
-                          .thenCompose(found ->
-                              CompletableFuture.runAsync(() -> deliver(found), options.worker()))
+                          .thenCompose(this::deliverOnWorker)
                           .thenRun(rounds::release))
               .exceptionally(failure -> {
                 done.completeExceptionally(Failures.causeOf(failure));
@@ -295,6 +294,13 @@ public final class IndexReads {
     /** The answers of a round must fit into the command's memory, both encoded and decoded. */
     private long share(ShardRounds rounds) {
       return Math.min(maxBytesEach, options.commandMemory() / 3 / rounds.shards());
+    }
+
+    private CompletableFuture<Void> deliverOnWorker(Found found) {
+      CompletableFuture<Found> started = new CompletableFuture<>();
+      CompletableFuture<Void> delivered = started.thenAccept(this::deliver);
+      options.worker().execute(() -> started.complete(found));
+      return delivered;
     }
 
     private void deliver(Found found) {
