@@ -34,7 +34,7 @@ class ConnectionMemoryTest {
           ("RespBackend UnguardedNode LiveSettings ClientMemory MemoryAccount ChildAccount HeapGuard"
                   + " Command CommandTable SetRuns TrackingTable Redirects Peers NodeStatistics"
                   + " AuditTrail DenialLog ErrorCounts CatalogAdministration Channels Clients"
-                  + " Routers Settings Keyspace")
+                  + " Routers Settings Keyspace ConnectionAccounts")
               .split(" "));
 
   /** The state that any command may leave, such as the size of its last batch. */
