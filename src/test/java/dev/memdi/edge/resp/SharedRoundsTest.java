@@ -18,6 +18,7 @@ import dev.memdi.routing.PinnedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.Submission;
+import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
@@ -38,6 +39,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +62,12 @@ class SharedRoundsTest {
   private final List<RawRespClient> clients = new ArrayList<>();
   private volatile Consumer<Submission> onWrite = router::submit;
   private volatile int level = ClusterView.Node.LATEST;
+
+  /** A {@code SELECT} ends its batch while a sample runs, and other tests start some. */
+  @BeforeEach
+  void awaitTheEndOfSamples() {
+    Await.that("no sample runs", () -> !NodeStatistics.of(node.system()).sampling().isOn());
+  }
 
   @AfterEach
   void removeKeys() {
