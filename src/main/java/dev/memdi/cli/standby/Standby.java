@@ -75,8 +75,7 @@ final class Standby implements AutoCloseable {
 
   Standby(StandbyContext context) {
     this.context = context;
-    this.ofDefault = new KeyspaceFollower(context, Keyspace.DEFAULT);
-    followers.put(Keyspace.DEFAULT, ofDefault);
+    this.ofDefault = followerOf(Keyspace.DEFAULT);
   }
 
   /**
@@ -191,11 +190,17 @@ final class Standby implements AutoCloseable {
     return succeeds;
   }
 
-  private static void drain(KeyspaceFollower follower) throws IOException, InterruptedException {
-    while (follower.follow()) {
-      if (Thread.interrupted()) {
-        throw new InterruptedException();
+  private void drain(KeyspaceFollower follower) throws IOException, InterruptedException {
+    try {
+      while (follower.follow()) {
+        if (Thread.interrupted()) {
+          throw new InterruptedException();
+        }
       }
+    } catch (ImportException e) {
+      reviewAt = 0;
+      review(); // ends the command if a promotion has overtaken the write
+      throw e;
     }
   }
 
