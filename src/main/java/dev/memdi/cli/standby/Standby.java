@@ -198,9 +198,8 @@ final class Standby implements AutoCloseable {
         }
       }
     } catch (ImportException e) {
-      reviewAt = 0;
-      review(); // ends the command if a promotion has overtaken the write
-      throw e;
+      boolean follows = StandbyContext.isStandby(SetupChanges.read(context.node())).orElse(false);
+      throw follows ? e : context.promoted(); // a promotion may overtake a write
     }
   }
 
